@@ -67,4 +67,14 @@ public interface GroupAdmin {
      * afterwards.
      */
     CompletableFuture<PeerId> transferLeadership(PeerId to);
+
+    /**
+     * Deletes the position of a {@linkplain GroupCalls#consume named consumer}. If a leader runs it afterwards, it begins
+     * with the oldest event that is kept. The call is refused if the group has no such consumer, or if the leader runs it,
+     * unless it waits because its events are lost.
+     */
+    default CompletableFuture<Void> removeConsumer(String name) {
+        return CompletableFuture.failedFuture(new ConsensusException.NotSupported(
+                getClass().getName() + " does not implement removeConsumer(name)"));
+    }
 }

@@ -37,6 +37,26 @@ public interface GroupCalls {
      */
     Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from);
 
+    /**
+     * Runs a named consumer of the change feed until the replica is closed. Make the same call on every member; only the
+     * leader calls its handler. The group stores the position, and the next leader continues there. A new consumer begins
+     * with the oldest event that is kept. It waits until the group has version 4 of the library.
+     *
+     * <p>Each event is handled at least once, and in order. The position is stored 100 ms after an event, and a handler is
+     * never more than 256 events ahead of it. So a new leader repeats at most that many. A former leader that is cut off
+     * or paused can still handle those events meanwhile, but cannot change the position. A handler that hangs keeps the
+     * consumer until the leader changes.
+     *
+     * @param name 1 to 64 ASCII letters, digits, dots, hyphens or underscores
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalStateException if this replica already has a consumer with this name, or has 64 consumers
+     * @throws ConsensusException.NotSupported if this is no replica, or if its state machine emits no events
+     * @throws ConsensusException.Halted if the replica has stopped
+     */
+    default void consume(String name, FeedHandler<Bytes> handler) {
+        throw new ConsensusException.NotSupported(getClass().getName() + " does not implement consume(name, handler)");
+    }
+
     /** Returns a position after the events of all commands that were acknowledged before this call. */
     CompletableFuture<EventPosition> feedEnd();
 

@@ -82,6 +82,25 @@ public final class TypedGroup<C, Q, R, E> {
         return subscriber -> events.subscribe(new DecodingSubscriber<>(schema.events(), subscriber));
     }
 
+    /**
+     * Runs a named consumer of the change feed; see {@link GroupCalls#consume}. An event that cannot be decoded is tried
+     * again, like one whose handler throws.
+     */
+    public void consume(String name, FeedHandler<E> handler) {
+        Objects.requireNonNull(handler);
+        group.consume(name, new FeedHandler<>() {
+            @Override
+            public void handle(FeedEvent<Bytes> event) throws Exception {
+                handler.handle(new FeedEvent<>(schema.events().decode(event.value()), event.next()));
+            }
+
+            @Override
+            public void onLoss(EventsLostException loss) throws Exception {
+                handler.onLoss(loss);
+            }
+        });
+    }
+
     /** Returns a position after the events of all commands that were acknowledged before this call. */
     public CompletableFuture<EventPosition> feedEnd() {
         return group.feedEnd();

@@ -178,6 +178,19 @@ abstract class GroupCommand extends RemoteCommand {
     }
 
     @NullUnmarked // picocli fills the fields
+    @Command(name = "remove-consumer", description = "Deletes the position of a named consumer of the feed.")
+    static final class RemoveConsumer extends GroupCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "A consumer that is retired, or has lost events.")
+        private String consumer;
+
+        @Override
+        int run(Admin admin) {
+            admin.removeConsumer(consumer).join();
+            return print("the consumer " + consumer + " is removed", Map.of("removed", consumer));
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
     @Command(name = "snapshot", description = "Takes a snapshot on a member, which shortens its log.")
     static final class Snapshot extends GroupCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The member.")

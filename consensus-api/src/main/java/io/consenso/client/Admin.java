@@ -138,6 +138,15 @@ public final class Admin implements GroupAdmin {
                 ClientRequest.newBuilder().setTransferTo(to.value()), Detour.TO_LEADER, timeout, answer -> to);
     }
 
+    @Override
+    public CompletableFuture<Void> removeConsumer(String name) {
+        CompletableFuture<String> removed =
+                client.call(ClientRequest.newBuilder().setRemoveConsumer(name), Detour.TO_LEADER, timeout, answer -> name);
+        CompletableFuture<Void> done = removed.thenAccept(ignored -> {});
+        var unused = done.whenComplete((result, failure) -> removed.cancel(false));
+        return done;
+    }
+
     /** Returns the members that this member knows to differ from the group. */
     public CompletableFuture<List<Divergence>> divergences(PeerId member) {
         return report(

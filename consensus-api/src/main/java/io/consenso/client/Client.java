@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
@@ -231,6 +232,13 @@ public final class Client implements GroupCalls, AutoCloseable {
     @Override
     public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
         return subscriptions.from(from);
+    }
+
+    /** Throws {@link ConsensusException.NotSupported}, because named consumers run on the members. Use {@link #events}. */
+    @Override
+    public void consume(String name, FeedHandler<Bytes> handler) {
+        throw new ConsensusException.NotSupported(
+                "a named consumer runs on the members of the group; a remote client reads events(position)");
     }
 
     @Override

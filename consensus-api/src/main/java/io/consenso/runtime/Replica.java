@@ -9,6 +9,7 @@ import io.consenso.Divergence;
 import io.consenso.EffectSource;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.GroupAdmin;
 import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
@@ -164,6 +165,16 @@ public final class Replica implements GroupCalls, AutoCloseable {
     @Override
     public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
         return running.events(from);
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>A witness never leads, so it ignores the call.
+     */
+    @Override
+    public void consume(String name, FeedHandler<Bytes> handler) {
+        running.consume(name, handler);
     }
 
     @Override

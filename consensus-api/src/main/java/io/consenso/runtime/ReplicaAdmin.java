@@ -57,6 +57,12 @@ public final class ReplicaAdmin implements GroupAdmin {
         return call(ClientRequest.newBuilder().setTransferTo(to.value()), reply -> to);
     }
 
+    @Override
+    public CompletableFuture<Void> removeConsumer(String name) {
+        return call(ClientRequest.newBuilder().setRemoveConsumer(name), reply -> name)
+                .thenAccept(removed -> {});
+    }
+
     private CompletableFuture<Membership> change(Membership requested, boolean isForced) {
         ChangeRequest.Builder change = ChangeRequest.newBuilder()
                 .setMembership(MembershipCodec.toByteString(requested))

@@ -13,6 +13,7 @@ import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.digest.Outcomes;
+import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.LocalRequests;
@@ -63,6 +64,7 @@ final class Applier {
     private final @Nullable CommandEffects effects;
     private final @Nullable DiskState disk;
     private final Migrations migrations;
+    private final Consumers consumers;
 
     /** The version of the group at the applied position. */
     private volatile Version version = Version.FIRST;
@@ -105,6 +107,7 @@ final class Applier {
         calls = new MachineCalls(context, replication, features);
         disk = machine.feature(DiskState.class).orElse(null);
         migrations = features.migrations();
+        consumers = features.consumers();
         preparation = replication.newPreparation(sessions, context.options());
     }
 
@@ -126,6 +129,7 @@ final class Applier {
         identity = IdentityCodec.decode(header.getIdentity());
         context.identity().learn(identity.groupId());
         sessions.restore(header);
+        consumers.restore(header);
         outcomes.restore(
                 index, header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty(), version);
         if (effects != null) {
@@ -188,12 +192,23 @@ final class Applier {
             batch.blocks()
                     .forEach(block -> block.open().filter(this::isClosing).ifPresent(request -> close(request, entry)));
         }
+        updateConsumers(entry, batch);
         if (disk != null) {
             disk.entryApplied();
         }
         outcomes.endEntry(entry.index(), timeMillis);
         announce.accept(entry);
         answers.endEntry(entry.index());
+    }
+
+    /** The state machine does not see the consumers, so their changes outdate no update of a primary. */
+    private void updateConsumers(Entry entry, EntryCodec.Batch batch) throws MalformedFrameException {
+        if (effects != null && effects.eventCount() > 0) {
+            consumers.positions().emitted(entry.index(), effects.eventCount());
+        }
+        if (batch.blocks().isEmpty() && batch.version().isEmpty()) {
+            consumers.apply(entry.index(), EntryCodec.consumerChanges(entry.payload()));
+        }
     }
 
     /** Returns whether an entry is announced, but not applied to its end. Any thread. */
@@ -291,6 +306,7 @@ final class Applier {
         SupportedVersion.require(to, supported);
         Version before = version;
         version = before.union(to);
+        consumers.follow(version);
         if (effects != null) {
             effects.follow(version);
         }
@@ -380,6 +396,7 @@ final class Applier {
             header.setIdentity(IdentityCodec.encode(identity));
         }
         migrations.capture(header);
+        consumers.capture(header);
         outcomes.digest().capture().ifPresent(header::setDigest);
         if (effects != null) {
             effects.capture(header);

@@ -47,6 +47,8 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
             case TRANSFER_TO ->
                 replica.transferLeadership(PeerId.of(request.getTransferTo()))
                         .thenApply(done -> ClientReply.newBuilder());
+            case REMOVE_CONSUMER ->
+                replica.removeConsumer(request.getRemoveConsumer()).thenApply(name -> ClientReply.newBuilder());
             case CHECKPOINT -> checkpoint(request.getCheckpoint());
             case CHECK ->
                 replica.check()

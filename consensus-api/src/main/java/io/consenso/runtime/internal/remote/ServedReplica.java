@@ -44,6 +44,9 @@ public interface ServedReplica {
 
     CompletableFuture<EventPosition> feedEnd();
 
+    /** Removes a named consumer on the leader, and returns its name. */
+    CompletableFuture<String> removeConsumer(String name);
+
     /** Logs a check of the state on the leader, and returns its index. */
     CompletableFuture<Long> check();
 

@@ -28,18 +28,18 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
                 || parts.loop.progress().leader().isEmpty();
         Optional<String> given =
                 advice.get().or(() -> parts.loop.engine().storageAdvice().filter(text -> isCutOff));
-        return joined(joined(given, context.obstacles().explanations()), clocks())
+        return joined(joined(given, context.obstacles().explanations()), ofFeatures())
                 .map(text -> problem + "; " + text)
                 .orElse(problem);
     }
 
     /** Returns what an operator should know even if the replica is ready. */
     Optional<String> allAdvice() {
-        return joined(joined(advice.get(), context.obstacles().warnings()), clocks());
+        return joined(joined(advice.get(), context.obstacles().warnings()), ofFeatures());
     }
 
-    private Optional<String> clocks() {
-        return parts.apply.features().time().advice().text();
+    private Optional<String> ofFeatures() {
+        return joined(parts.apply.features().time().advice().text(), parts.apply.features().consumers().advice());
     }
 
     private static Optional<String> joined(Optional<String> first, Optional<String> second) {

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.Version;
 import io.consenso.runtime.proto.Block;
+import io.consenso.runtime.proto.ConsumerChange;
 import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.GroupVersion;
 import io.consenso.runtime.proto.LeaseStamp;
@@ -92,6 +93,17 @@ public final class EntryCodec {
     /** Encodes an entry that has only a seal. It has no time, so that it ends no session. */
     public static Bytes encodeSeal(Style style, long seed, Bytes seal, @Nullable LeaseStamp lease) {
         return encode(header(lease).setSeed(seed).setStyle(style), List.of(), seal);
+    }
+
+    /** Encodes an entry that changes named consumers. Like a seal, it has no time. */
+    public static Bytes encodeConsumers(
+            Style style, long seed, List<ConsumerChange> changes, Bytes seal, @Nullable LeaseStamp lease) {
+        return encode(header(lease).setSeed(seed).setStyle(style).addAllConsumers(changes), List.of(), seal);
+    }
+
+    /** Returns the changes of named consumers in a payload. */
+    public static List<ConsumerChange> consumerChanges(Bytes payload) throws MalformedFrameException {
+        return Headers.parse(payload, EntryHeader.parser()).header().getConsumersList();
     }
 
     private static EntryHeader.Builder header(@Nullable LeaseStamp lease) {

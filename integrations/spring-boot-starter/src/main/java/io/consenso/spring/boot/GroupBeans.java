@@ -13,6 +13,7 @@ import io.consenso.client.Client;
 import io.consenso.forwarding.ForwardingState;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -229,7 +230,11 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                 group,
                 owned(
                         ResolvableType.forClassWithGenerics(TypedGroup.class, types),
-                        () -> LateHandle.typed(() -> handle(group, calls), () -> schema(group))));
+                        () -> LateHandle.typed(() -> handle(group, calls), () -> otherMembers(group), () -> schema(group))));
+    }
+
+    private List<Replica> otherMembers(String group) {
+        return mode == Mode.TEST ? beans.getBean(InMemoryCluster.class).otherReplicas(group) : List.of();
     }
 
     private void register(String bean, String group, RootBeanDefinition definition) {

@@ -3,6 +3,7 @@
 package io.consenso.spring.boot;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.Replica;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -30,6 +31,11 @@ public final class InMemoryCluster {
     /** Returns all members but the application. */
     List<PeerId> others() {
         return members.subList(1, members.size());
+    }
+
+    /** Returns their replicas of a group that has started. */
+    List<Replica> otherReplicas(String group) {
+        return Objects.requireNonNull(groups).otherReplicas(group);
     }
 
     MemoryGroups open(ReplicaSettings settings) {

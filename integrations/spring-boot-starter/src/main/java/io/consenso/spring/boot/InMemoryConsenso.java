@@ -15,7 +15,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * port and no data directory, and shares nothing with other contexts. Each group has a leader before the first test runs.
  *
  * <p>The application is the member {@code a}. Each other member has its own instance of each state machine, created from
- * the same bean definition. Inject {@link InMemoryCluster} to let a leader fail.
+ * the same bean definition. Inject {@link InMemoryCluster} to let a leader fail. A named consumer runs on all members if you
+ * add it through the injected {@code TypedGroup}.
  */
 @Documented
 @Inherited

@@ -6,11 +6,13 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.GroupCalls;
 import io.consenso.GroupPosition;
 import io.consenso.ReadMode;
 import io.consenso.Schema;
 import io.consenso.TypedGroup;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,15 +23,19 @@ import org.jspecify.annotations.Nullable;
 final class LateHandle implements GroupCalls {
     private final Supplier<GroupCalls> group;
 
-    private LateHandle(Supplier<GroupCalls> group) {
+    /** The other members of a test, which have no application of their own. */
+    private final Supplier<List<? extends GroupCalls>> copies;
+
+    private LateHandle(Supplier<GroupCalls> group, Supplier<List<? extends GroupCalls>> copies) {
         this.group = group;
+        this.copies = copies;
     }
 
     @SuppressWarnings("unchecked") // the bean definition has the type arguments of the schema
-    static TypedGroup<?, ?, ?, ?> typed(Supplier<GroupCalls> group, Supplier<Schema<?, ?, ?, ?>> schema) {
+    static TypedGroup<?, ?, ?, ?> typed(Supplier<GroupCalls> group, Supplier<List<? extends GroupCalls>> copies, Supplier<Schema<?, ?, ?, ?>> schema) {
         Supplier<Schema<Object, Object, Object, Object>> late =
                 once(() -> (Schema<Object, Object, Object, Object>) schema.get());
-        return new LateHandle(once(group))
+        return new LateHandle(once(group), copies)
                 .typed(Schema.of(
                                 new LateCodec(() -> late.get().commands()),
                                 new LateCodec(() -> late.get().replies()))
@@ -68,6 +74,12 @@ final class LateHandle implements GroupCalls {
     @Override
     public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
         return group.get().events(from);
+    }
+
+    @Override
+    public void consume(String name, FeedHandler<Bytes> handler) {
+        group.get().consume(name, handler);
+        copies.get().forEach(member -> member.consume(name, handler));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,6 +85,13 @@ final class MemoryGroups extends Groups {
         await(
                 "the groups are not ready",
                 () -> Optional.of(probe()).filter(health -> health.isReady() || !health.isLive()));
+    }
+
+    List<Replica> otherReplicas(String group) {
+        return nodes.stream()
+                .skip(1)
+                .map(other -> Objects.requireNonNull(other.groups().get(group)))
+                .toList();
     }
 
     synchronized PeerId disconnectLeader(String group) {

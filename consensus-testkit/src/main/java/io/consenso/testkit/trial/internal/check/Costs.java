@@ -72,10 +72,13 @@ public final class Costs {
         };
     }
 
-    /** The application decides how much a migration logs, and whether entries have stamps for leases. */
+    /** The application decides how much a migration logs, and whether entries have stamps for leases or consumers. */
     private static int bytesOfFeatures(Entry entry) {
         try {
-            return MigrationCodec.changedBytes(entry.payload()) + EntryCodec.leaseStampBytes(entry.payload());
+            int consumers = EntryCodec.consumerChanges(entry.payload()).stream()
+                    .mapToInt(change -> 2 + change.getSerializedSize())
+                    .sum();
+            return MigrationCodec.changedBytes(entry.payload()) + EntryCodec.leaseStampBytes(entry.payload()) + consumers;
         } catch (MalformedFrameException e) {
             throw new AssertionError("a replica logs an entry that cannot be decoded", e);
         }

@@ -71,7 +71,16 @@ public final class Subscriber {
      * @param events all events so far
      * @param keptBytes how much each replica keeps at least
      */
-    public record Feed(List<Bytes> events, long keptBytes) {}
+    public record Feed(List<Bytes> events, long keptBytes) {
+        /** Returns whether this event and the later ones exceed what a replica keeps. */
+        boolean mayHaveLost(int number) {
+            return events.stream()
+                            .skip(number)
+                            .mapToLong(event -> (long) COUNTED_PER_BYTE * (event.length() + EVENT_OVERHEAD))
+                            .sum()
+                    > keptBytes;
+        }
+    }
 
     /**
      * A process in which to subscribe.
@@ -152,7 +161,7 @@ public final class Subscriber {
         if (eventsAtLoss >= 0) {
             require(number > next, "was told of a loss, but event " + number + " is kept");
             require(number <= eventsAtLoss, "gets event " + number + " after a gap that was not reported");
-            require(mayBeLost((int) number - 1), "has lost the event before " + number + ", which must be kept");
+            require(feed.mayHaveLost((int) number - 1), "has lost the event before " + number + ", which must be kept");
         } else {
             require(number == next, "gets event " + number + (number < next ? " again" : " after a gap"));
         }
@@ -167,19 +176,10 @@ public final class Subscriber {
     }
 
     private void lost(EventsLostException loss) {
-        require(mayBeLost(next), "is told of a loss of events that must be kept: " + loss.getMessage());
+        require(feed.mayHaveLost(next), "is told of a loss of events that must be kept: " + loss.getMessage());
         application.count("losses of events");
         eventsAtLoss = feed.events().size();
         position = loss.oldest();
-    }
-
-    /** Returns whether this event and the later ones exceed what a replica keeps. */
-    private boolean mayBeLost(int number) {
-        return feed.events().stream()
-                        .skip(number)
-                        .mapToLong(event -> (long) COUNTED_PER_BYTE * (event.length() + EVENT_OVERHEAD))
-                        .sum()
-                > feed.keptBytes();
     }
 
     private void require(boolean condition, String otherwise) {

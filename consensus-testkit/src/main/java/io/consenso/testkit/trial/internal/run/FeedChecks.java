@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.trial.internal.check.EffectsCheck;
 import io.consenso.testkit.trial.internal.environment.Environment;
+import io.consenso.testkit.trial.internal.load.NamedConsumer;
 import io.consenso.testkit.trial.internal.load.Subscriber;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,9 +15,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The subscribers of a group whose commands have effects, and the checks of feed and timers at the end of a run. */
+/** The readers of a group whose commands have effects, and the checks of feed and timers at the end of a run. */
 final class FeedChecks {
     private static final int LOCAL_SUBSCRIBERS = 2;
+    private static final int CONSUMERS_FROM_LIBRARY = 4;
     private static final Duration AWAITED_LEASE_MAX = Duration.ofSeconds(10);
 
     private final Nodes nodes;
@@ -24,8 +26,9 @@ final class FeedChecks {
     private final SimulatedCluster<?> cluster;
     private final EffectsCheck effects;
     private final List<Subscriber> subscribers = new ArrayList<>();
+    private final NamedConsumer consumer;
 
-    /** Starts the subscribers. */
+    /** Starts the subscribers and the consumer. */
     FeedChecks(Nodes nodes, GroupChecks<?> group, Environment environment) {
         this.nodes = nodes;
         this.group = group;
@@ -51,6 +54,8 @@ final class FeedChecks {
                         "the remote subscriber of " + cluster.name(),
                         random -> remote.contact(cluster.name()))));
         subscribers.forEach(Subscriber::start);
+        consumer = new NamedConsumer(nodes.simulation(), nodes.application(), nodes.verdict(), feed, cluster);
+        consumer.start();
     }
 
     private Subscriber.Contact member(RandomGenerator random) {
@@ -76,5 +81,11 @@ final class FeedChecks {
             group.require(hasCaughtUp, "feed: " + subscriber + " does not catch up");
             subscriber.stop();
         }
+        if (nodes.library().expected() >= CONSUMERS_FROM_LIBRARY) {
+            boolean hasCaughtUp = nodes.verdict()
+                    .passUntil(consumer::hasCaughtUp, group.timeToCatchUp().plus(RecoveryChecks.LATE_FRAMES));
+            group.require(hasCaughtUp, "feed: " + consumer + " does not catch up");
+        }
+        consumer.stop();
     }
 }

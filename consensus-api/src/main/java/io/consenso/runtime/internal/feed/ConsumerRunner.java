@@ -1,0 +1,252 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
+import io.consenso.EventsLostException;
+import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
+import io.consenso.ForeignText;
+import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Passes the events of the feed to the handler of a named consumer while this replica leads, on a lane of its own. */
+final class ConsumerRunner {
+    private static final Logger LOG = ForeignText.logger(ConsumerRunner.class);
+    private static final int PAGE_BYTES = 32 << 10;
+    private static final Duration HANGING = Duration.ofSeconds(10);
+    private static final long NO_CALL = Long.MIN_VALUE;
+
+    private final ReplicaContext context;
+    private final Consumers consumers;
+    private final Feed feed;
+    private final String name;
+    private final FeedHandler<Bytes> handler;
+    private final Host.Lane lane;
+    private final Surroundings surroundings = Surroundings.capture();
+    private final AtomicBoolean isSignalled = new AtomicBoolean();
+    private volatile long callBeganNanos = NO_CALL;
+    private volatile @Nullable Failure failure;
+
+    /** Null unless this replica leads. Lane only. */
+    private @Nullable Delivery delivery;
+
+    /** Why the next step has failed, and how often. */
+    private record Failure(String text, boolean isLoss, long count) {}
+
+    ConsumerRunner(ReplicaContext context, Consumers consumers, Feed feed, String name, FeedHandler<Bytes> handler) {
+        this.context = context;
+        this.consumers = consumers;
+        this.feed = feed;
+        this.name = name;
+        this.handler = handler;
+        lane = context.host().lane(context.name() + "-consumer-" + name);
+    }
+
+    Host.Lane lane() {
+        return lane;
+    }
+
+    /** Lets the lane look at what has changed. Any thread. */
+    void signal() {
+        if (isSignalled.compareAndSet(false, true)) {
+            lane.defer(this::run);
+        }
+    }
+
+    /** Any thread. */
+    boolean waitsAtLoss() {
+        Failure last = failure;
+        return last != null && last.isLoss();
+    }
+
+    /** Returns why the handler makes no progress. Any thread. */
+    Optional<String> problem() {
+        long began = callBeganNanos;
+        return began != NO_CALL && context.host().nanoTime() - began > HANGING.toNanos()
+                ? Optional.of("has been in its handler for more than " + HANGING.toSeconds() + " s")
+                : Optional.ofNullable(failure).map(Failure::text);
+    }
+
+    private void run() {
+        isSignalled.set(false);
+        while (step()) {}
+    }
+
+    /** Returns false if it must wait for a signal. */
+    private boolean step() {
+        Delivery current = delivery;
+        if (current == null) {
+            long leadership = consumers.leadership();
+            if (leadership == 0 || !consumers.isSupported()) {
+                return false;
+            }
+            long runner = context.host().random().nextLong() | 1;
+            current = new Delivery(new ConsumerTurn(name, leadership, runner, consumers, lane));
+            delivery = current;
+        }
+        current.turn.update();
+        if (current.turn.isOver()) {
+            current.end();
+            delivery = null;
+            failure = null;
+            return true;
+        }
+        return current.turn.mayHandle() && current.step();
+    }
+
+    /** Reads and delivers the events of one turn. */
+    private final class Delivery {
+        private final ConsumerTurn turn;
+        private final Backoff retry = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
+        private EventReader events = new EventReader(Bytes.EMPTY);
+
+        /** Null until the first page is read. */
+        private @Nullable EventPosition nextPage;
+
+        private @Nullable CompletableFuture<FeedPage> reading;
+        private @Nullable FeedEvent<Bytes> unhandled;
+        private boolean isPausing;
+        private boolean hasEvents;
+
+        Delivery(ConsumerTurn turn) {
+            this.turn = turn;
+        }
+
+        boolean step() {
+            if (isPausing) {
+                return false;
+            } else if (unhandled == null && events.hasNext()) {
+                events.next();
+                // A slice would keep its whole page in memory.
+                unhandled = new FeedEvent<>(
+                        Bytes.wrap(events.value().toArray()),
+                        events.after().in(Objects.requireNonNull(nextPage).history()));
+            }
+            FeedEvent<Bytes> event = unhandled;
+            return event == null ? turnPage() : deliver(event);
+        }
+
+        private boolean deliver(FeedEvent<Bytes> event) {
+            Throwable thrown = call(() -> handler.handle(event));
+            if (thrown != null) {
+                pause("fails at the event before " + event.next() + ", and tries it again", thrown, false);
+                return false;
+            }
+            unhandled = null;
+            succeeded();
+            turn.handled(Place.of(event.next()));
+            return true;
+        }
+
+        private boolean turnPage() {
+            ConsumerPositions.Stored stored = consumers.positions().get(name);
+            if (stored == null) {
+                // A signal follows the removal.
+                return false;
+            }
+            if (reading == null) {
+                EventPosition from = nextPage != null ? nextPage : stored.handled().in(Optional.empty());
+                reading = feed.read(from, PAGE_BYTES, Long.MAX_VALUE);
+                var unused = reading.whenComplete((page, thrown) -> signal());
+            }
+            CompletableFuture<FeedPage> read = reading;
+            if (!read.isDone()) {
+                return false;
+            }
+            reading = null;
+            try {
+                FeedPage page = read.join();
+                events = new EventReader(page.events());
+                nextPage = page.next();
+                hasEvents |= events.hasNext();
+                succeeded();
+                return true;
+            } catch (CompletionException e) {
+                return readFailed(Objects.requireNonNullElse(e.getCause(), e), stored);
+            }
+        }
+
+        private boolean readFailed(Throwable cause, ConsumerPositions.Stored stored) {
+            if (cause instanceof EventsLostException loss) {
+                return lost(loss, stored);
+            } else if (!(cause instanceof ConsensusException.Halted)) {
+                pause("cannot read the feed, and tries again", cause, false);
+            }
+            return false;
+        }
+
+        private boolean lost(EventsLostException loss, ConsumerPositions.Stored stored) {
+            Place oldest = Place.of(loss.oldest());
+            boolean isNew = !hasEvents && stored.handled().equals(ConsumerPositions.FIRST);
+            if (isNew && !Place.after(stored.createdAt()).isBefore(oldest)) {
+                LOG.warn("{}: the new consumer {} begins at {}; older events are not kept", context.name(), name, loss.oldest());
+            } else {
+                Throwable thrown = call(() -> handler.onLoss(loss));
+                if (thrown != null) {
+                    pause("has lost events, and waits; to accept the gap, run consenso remove-consumer " + name, thrown, true);
+                    return false;
+                }
+                LOG.warn("{}: the consumer {} accepts a gap: {}", context.name(), name, loss.getMessage());
+            }
+            turn.handled(oldest);
+            succeeded();
+            nextPage = loss.oldest();
+            return true;
+        }
+
+        /** Returns what the handler throws. */
+        private @Nullable Throwable call(Surroundings.Action<Exception> code) {
+            callBeganNanos = context.host().nanoTime();
+            try {
+                surroundings.run(code);
+                return null;
+            } catch (Throwable t) {
+                return t;
+            } finally {
+                callBeganNanos = NO_CALL;
+            }
+        }
+
+        private void pause(String what, Throwable cause, boolean isLoss) {
+            Failure before = failure;
+            long count = before == null || before.isLoss() != isLoss ? 1 : before.count() + 1;
+            failure = new Failure(what + ": " + ForeignText.line(cause.toString()), isLoss, count);
+            if (Long.bitCount(count) == 1) {
+                LOG.error("{}: the consumer {} {} (attempt {})", context.name(), name, what, count, cause);
+            }
+            isPausing = true;
+            lane.after(retry.pauseNanos(), () -> {
+                isPausing = false;
+                run();
+            });
+            retry.grow();
+        }
+
+        private void succeeded() {
+            if (failure != null) {
+                failure = null;
+                retry.reset();
+                LOG.info("{}: the consumer {} continues", context.name(), name);
+            }
+        }
+
+        void end() {
+            if (reading != null) {
+                reading.cancel(false);
+            }
+        }
+    }
+}

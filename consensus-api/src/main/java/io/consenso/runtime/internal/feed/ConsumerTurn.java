@@ -1,0 +1,125 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.proto.ConsumerChange;
+import io.consenso.spi.Host;
+import java.time.Duration;
+import java.util.ArrayDeque;
+
+/**
+ * The right of one runner to a consumer, within one leadership. Claims the consumer, stores its positions, and keeps the
+ * runner close to the stored one. Lane of the runner only.
+ */
+final class ConsumerTurn {
+    /** At most this many handled events are not stored. The next runner repeats them. */
+    static final int UNSTORED_MAX = 256;
+
+    private final String name;
+    private final long leadership;
+    private final long runner;
+    private final Consumers consumers;
+    private final Host.Lane lane;
+    private final ArrayDeque<Place> unstored = new ArrayDeque<>();
+    private final Backoff repeat = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
+    private Stage stage = Stage.NEW;
+    private long handledCount;
+    private boolean isRepeatArmed;
+
+    private enum Stage {
+        NEW,
+        CLAIMING,
+        RUNNING,
+        OVER
+    }
+
+    /** @param runner a random number that is not 0 */
+    ConsumerTurn(String name, long leadership, long runner, Consumers consumers, Host.Lane lane) {
+        this.name = name;
+        this.leadership = leadership;
+        this.runner = runner;
+        this.consumers = consumers;
+        this.lane = lane;
+    }
+
+    /** Follows the leadership and the stored consumer. Call it before each step of the runner. */
+    void update() {
+        ConsumerPositions.Stored stored = consumers.positions().get(name);
+        if (stage == Stage.OVER || leadership != consumers.leadership()) {
+            stage = Stage.OVER;
+        } else if (stored != null && stored.runner() == runner) {
+            stage = Stage.RUNNING;
+            while (!unstored.isEmpty() && !stored.handled().isBefore(unstored.element())) {
+                unstored.remove();
+            }
+        } else if (stage == Stage.RUNNING) {
+            stage = Stage.OVER;
+        } else if (!consumers.positions().hasRoomFor(name)) {
+            stage = Stage.NEW;
+        } else if (stage == Stage.NEW) {
+            stage = Stage.CLAIMING;
+            propose(true);
+        }
+    }
+
+    boolean isOver() {
+        return stage == Stage.OVER;
+    }
+
+    /** Returns whether the runner may handle another event now. */
+    boolean mayHandle() {
+        return stage == Stage.RUNNING && unstored.size() < UNSTORED_MAX;
+    }
+
+    /** Stores that the events before this place are handled. */
+    void handled(Place place) {
+        unstored.add(place);
+        // The handler may have returned long after the turn.
+        if (leadership == consumers.leadership()) {
+            propose(++handledCount % (UNSTORED_MAX / 2) == 0);
+        }
+    }
+
+    private void propose(boolean isUrgent) {
+        ConsumerChange.Builder change = ConsumerChange.newBuilder().setName(name).setRunner(runner);
+        if (stage == Stage.CLAIMING) {
+            change.setClaim(true);
+        } else {
+            change.setHandled(ConsumerPositions.encode(unstored.getLast()));
+        }
+        consumers.pending().add(change.build());
+        if (isUrgent) {
+            consumers.pending().flush();
+        }
+        armRepeat();
+    }
+
+    private void armRepeat() {
+        if (!isRepeatArmed) {
+            isRepeatArmed = true;
+            long storedBefore = storedCount();
+            lane.after(repeat.pauseNanos(), () -> repeatIfLost(storedBefore));
+        }
+    }
+
+    /** Returns a number that rises with each change of this turn that is applied. */
+    private long storedCount() {
+        return stage == Stage.CLAIMING ? -1 : handledCount - unstored.size();
+    }
+
+    private void repeatIfLost(long storedBefore) {
+        isRepeatArmed = false;
+        update();
+        boolean isWaiting = stage == Stage.CLAIMING || (stage == Stage.RUNNING && !unstored.isEmpty());
+        if (isWaiting && storedCount() == storedBefore) {
+            repeat.grow();
+            propose(true);
+            return;
+        }
+        repeat.reset();
+        if (isWaiting) {
+            armRepeat();
+        }
+    }
+}

@@ -1,0 +1,243 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.FeedHandler;
+import io.consenso.ForeignText;
+import io.consenso.Version;
+import io.consenso.runtime.internal.node.CloseWait;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.proto.ConsumerChange;
+import io.consenso.runtime.proto.SnapshotHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The named consumers of a replica. Connects their runners with the leadership and with the {@link ConsumerPositions}. The
+ * leader runs them all. Thread-safe. Reading takes no lock, because virtual threads check the health.
+ */
+public final class Consumers {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final int SHOWN_MAX = 3;
+
+    private final ReplicaContext context;
+    private final Optional<Feed> feed;
+    private final ConsumerPositions positions = new ConsumerPositions();
+    private final PendingChanges pending;
+
+    /** Sorted by name. Replaced under the lock, and never changed. */
+    private volatile Map<String, ConsumerRunner> runners = Map.of();
+
+    private volatile long epoch;
+    private volatile Version version = Version.FIRST;
+    private volatile @Nullable ConsensusException stopped;
+
+    /** Guarded by this. */
+    private final List<Removal> removals = new ArrayList<>(0);
+
+    private record Removal(String name, CompletableFuture<String> done) {}
+
+    /** @param feed empty if the state machine has no effects */
+    public Consumers(ReplicaContext context, Optional<Feed> feed) {
+        this.context = context;
+        this.feed = feed;
+        pending = new PendingChanges(context);
+    }
+
+    public ConsumerPositions positions() {
+        return positions;
+    }
+
+    public PendingChanges pending() {
+        return pending;
+    }
+
+    /** Adds a consumer; see {@code GroupCalls.consume}. */
+    public void add(String name, FeedHandler<Bytes> handler) {
+        requireName(name);
+        Objects.requireNonNull(handler);
+        Feed source = feed.orElseThrow(() ->
+                new ConsensusException.NotSupported("the state machine emits no events, because it is no EffectSource"));
+        ConsumerRunner runner;
+        synchronized (this) {
+            requireRunning();
+            if (runners.containsKey(name)) {
+                throw new IllegalStateException(context.name() + " already has the consumer " + name);
+            } else if (runners.size() >= ConsumerPositions.COUNT_MAX) {
+                throw new IllegalStateException(context.name() + " already has " + runners.size() + " consumers");
+            }
+            runner = new ConsumerRunner(context, this, source, name, handler);
+            Map<String, ConsumerRunner> next = new TreeMap<>(runners);
+            next.put(name, runner);
+            runners = next;
+        }
+        runner.signal();
+    }
+
+    private static void requireName(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("the name of a consumer has 1 to 64 ASCII letters, digits, dots, hyphens "
+                    + "or underscores, but is " + ForeignText.quoted(name));
+        }
+    }
+
+    private void requireRunning() {
+        ConsensusException reason = stopped;
+        if (reason != null) {
+            throw reason;
+        }
+    }
+
+    /** Logs the removal of a consumer, on the leader. Throws if it is refused before that. */
+    public CompletableFuture<String> remove(String name) {
+        requireName(name);
+        ConsumerRunner runner = runners.get(name);
+        if (!isSupported()) {
+            throw new ConsensusException.ChangeRefused("the group has no consumers below version 4 of the library");
+        } else if (runner != null && !runner.waitsAtLoss()) {
+            throw new ConsensusException.ChangeRefused("the consumer " + name + " runs on " + context.self()
+                    + " and would get all kept events again; first start the members without it");
+        }
+        CompletableFuture<String> done = new CompletableFuture<>();
+        synchronized (this) {
+            requireRunning();
+            removals.removeIf(removal -> removal.done().isDone());
+            removals.add(new Removal(name, done));
+        }
+        context.callbacks().failAfter(context.options().requestTimeout(), done);
+        pending.add(ConsumerChange.newBuilder().setName(name).setRemove(true).build());
+        pending.flush();
+        return done;
+    }
+
+    /** Sets the epoch in which this replica leads, or 0. Loop lane. */
+    public void setLeadership(long leadingEpoch) {
+        if (epoch != leadingEpoch) {
+            pending.clear();
+            epoch = leadingEpoch;
+            signalAll();
+        }
+    }
+
+    /** Returns the epoch in which the runners may work, or 0. */
+    long leadership() {
+        return stopped == null ? epoch : 0;
+    }
+
+    /** Sets the version of the group at the applied position. Apply lane. */
+    public void follow(Version group) {
+        boolean wasSupported = isSupported();
+        version = group;
+        if (!wasSupported) {
+            signalAll();
+        }
+    }
+
+    boolean isSupported() {
+        return Format.CONSUMERS.isWritten(context.options(), version);
+    }
+
+    /** Applies the changes in an entry. Apply lane. */
+    public void apply(long index, List<ConsumerChange> changes) {
+        for (ConsumerChange change : changes) {
+            boolean existed = positions.get(change.getName()) != null;
+            positions.apply(index, change);
+            if (change.getRemove()) {
+                answerRemovals(change.getName(), existed);
+            }
+        }
+        if (!changes.isEmpty()) {
+            positionsChanged();
+        }
+    }
+
+    private void answerRemovals(String name, boolean existed) {
+        List<Removal> answered;
+        synchronized (this) {
+            answered = removals.stream().filter(each -> each.name().equals(name)).toList();
+            removals.removeAll(answered);
+        }
+        for (Removal removal : answered) {
+            if (existed) {
+                context.callbacks().complete(() -> removal.done().complete(name));
+            } else {
+                String text = "the group has no consumer " + name + ", only " + positions.names();
+                context.callbacks().fail(removal.done(), new ConsensusException.ChangeRefused(text));
+            }
+        }
+    }
+
+    /** Apply lane. */
+    public void capture(SnapshotHeader.Builder header) {
+        if (isSupported()) {
+            positions.capture().ifPresent(header::setConsumers);
+        }
+    }
+
+    /** Apply lane. */
+    public void restore(SnapshotHeader header) {
+        positions.restore(header.getConsumers());
+        positionsChanged();
+    }
+
+    private void positionsChanged() {
+        if (epoch != 0) {
+            signalAll();
+        }
+    }
+
+    private void signalAll() {
+        runners.values().forEach(ConsumerRunner::signal);
+    }
+
+    /** Returns which consumers make no progress, and why. */
+    public Optional<String> advice() {
+        Map<String, ConsumerRunner> own = runners;
+        Stream<String> orphans = (leadership() == 0 ? Stream.<String>empty() : positions.names().stream())
+                .filter(name -> !own.containsKey(name) && positions.lag(name) > 0)
+                .map(name -> name + " has waiting events, but the leader does not run it; call consume on every "
+                        + "member, or run consenso remove-consumer " + name);
+        return Stream.concat(own.entrySet().stream().flatMap(each -> problem(each.getKey(), each.getValue()).stream()), orphans)
+                .limit(SHOWN_MAX)
+                .map(text -> "the consumer " + text)
+                .reduce((left, right) -> left + "; " + right);
+    }
+
+    private Optional<String> problem(String name, ConsumerRunner runner) {
+        if (!isSupported()) {
+            return Optional.of(name + " waits for version 4 of the library, but the group has version "
+                    + version.library() + "; upgrade all members, and set no lower libraryVersion");
+        } else if (!positions.hasRoomFor(name)) {
+            return Optional.of(name + " waits, because the group has " + ConsumerPositions.COUNT_MAX
+                    + " consumers; remove one with consenso remove-consumer");
+        }
+        return runner.problem().map(text -> name + " " + text);
+    }
+
+    /** Lets the handlers get no further event, and makes their last positions due. */
+    public void stop(ConsensusException reason) {
+        synchronized (this) {
+            if (stopped != null) {
+                return;
+            }
+            stopped = reason;
+        }
+        pending.flush();
+    }
+
+    /** Call it after {@link #stop}. Waits for the handlers as long as time is left. */
+    public void close(CloseWait wait) {
+        runners.values().forEach(runner -> wait.close(runner.lane()));
+    }
+}

@@ -1,0 +1,345 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.ConsensusException;
+import io.consenso.EventsLostException;
+import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
+import io.consenso.PeerId;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.runtime.Backup;
+import io.consenso.tests.runtime.fixture.Warnings;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class NamedConsumerTest extends NotesTest {
+    private static final String NAME = "outbox";
+
+    private final List<Call> handled = new ArrayList<>();
+
+    /** Runs before an event counts as handled. */
+    private BiConsumer<PeerId, String> before = (peer, text) -> {};
+
+    private boolean acceptsLoss;
+
+    private record Call(PeerId peer, FeedEvent<String> event) {}
+
+    private final class Handler implements FeedHandler<String> {
+        private final PeerId peer;
+
+        Handler(PeerId peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public void handle(FeedEvent<String> event) {
+            before.accept(peer, event.value());
+            handled.add(new Call(peer, event));
+        }
+
+        @Override
+        public void onLoss(EventsLostException loss) throws Exception {
+            if (!acceptsLoss) {
+                FeedHandler.super.onLoss(loss);
+            }
+        }
+    }
+
+    private void consume(PeerId peer, String name, FeedHandler<String> handler) {
+        node(peer).run(() -> replica(peer).typed(Notes.SCHEMA).consume(name, handler));
+    }
+
+    private void consumeEverywhere() {
+        cluster.peers().forEach(peer -> consume(peer, NAME, new Handler(peer)));
+        run(300);
+    }
+
+    private PeerId startConsuming(int size) {
+        PeerId leader = start(size, 1);
+        consumeEverywhere();
+        return leader;
+    }
+
+    private PeerId restartAll() {
+        cluster.peers().forEach(peer -> node(peer).kill());
+        cluster.peers().forEach(cluster::restart);
+        return cluster.awaitLeader(SOON);
+    }
+
+    private void noteAtOnce(PeerId peer, int from, int to) {
+        List<CompletableFuture<?>> replies = new ArrayList<>();
+        IntStream.range(from, to).forEach(i -> replies.add(send(peer, "note " + i)));
+        replies.forEach(reply -> cluster.await(reply, SOON));
+    }
+
+    private List<String> texts() {
+        return handled.stream().map(call -> call.event().value()).toList();
+    }
+
+    private List<FeedEvent<String>> eventsOn(PeerId peer) {
+        return handled.stream().filter(call -> call.peer().equals(peer)).map(Call::event).toList();
+    }
+
+    private static List<String> numbers(int from, int to) {
+        return IntStream.range(from, to).mapToObj(String::valueOf).toList();
+    }
+
+    private double lag(PeerId peer) {
+        return ReplicaFigures.of(replica(peer)).read(Metric.CONSUMER_LAG);
+    }
+
+    private String advice(PeerId peer) {
+        return replica(peer).advice().orElse("");
+    }
+
+    private void remove(PeerId via, String name) {
+        var admin = via.equals(REMOTE) ? client().admin() : replica(via).admin();
+        cluster.await(node(via).call(() -> admin.removeConsumer(name).thenApply(done -> true)), SOON);
+    }
+
+    @Test
+    void theNextLeaderContinuesAfterACrash() {
+        PeerId leader = startConsuming(3);
+        note(leader, 0, 5);
+        run(300);
+        assertThat(eventsOn(leader)).hasSize(5);
+        node(leader).crash();
+        note(others(leader).get(0), 5, 10);
+        run(300);
+        assertThat(texts()).isEqualTo(numbers(0, 10));
+        assertThat(others(leader)).allMatch(peer -> lag(peer) == 0 && advice(peer).isEmpty());
+    }
+
+    @Test
+    void aLeaderThatClosesStoresItsPosition() {
+        PeerId leader = startConsuming(3);
+        run(1_000);
+        noteAtOnce(leader, 0, 5);
+        runUntil(() -> handled.size() == 5);
+        node(leader).run(replica(leader)::close);
+        note(others(leader).get(0), 5, 7);
+        run(300);
+        assertThat(texts()).isEqualTo(numbers(0, 7));
+    }
+
+    @Test
+    void aLeaderThatIsCutOffStopsAtTheEndOfItsWindow() {
+        PeerId leader = start(3, 1);
+        noteAtOnce(leader, 0, 600);
+        before = (peer, text) -> {
+            if (peer.equals(leader) && text.equals("0")) {
+                simulation.network().isolate(leader);
+            }
+        };
+        consumeEverywhere();
+        runUntil(() -> texts().contains("599"));
+        PeerId next = handled.get(handled.size() - 1).peer();
+        simulation.network().heal();
+        run(2_000);
+        assertThat(eventsOn(next).stream().map(FeedEvent::value)).isEqualTo(numbers(0, 600));
+        assertThat(eventsOn(leader)).isEqualTo(eventsOn(next).subList(0, 256));
+    }
+
+    @Test
+    void aHandlerThatHangsStopsNothingElseAndEndsItsTurnWithTheLeadership() {
+        PeerId leader = startConsuming(3);
+        List<String> other = new ArrayList<>();
+        consume(leader, "other", event -> other.add(event.value()));
+        before = (peer, text) -> {
+            if (peer.equals(leader) && text.equals("2")) {
+                node(peer).takes(Duration.ofSeconds(14));
+            }
+        };
+        note(leader, 0, 6);
+        run(11_000);
+        assertThat(other).isEqualTo(numbers(0, 6));
+        assertThat(advice(leader)).contains("outbox has been in its handler");
+        assertThat(replica(leader).health().isReady()).isTrue();
+
+        cluster.await(cluster.transferLeadership(leader, others(leader).get(0)), SOON);
+        run(4_000);
+        assertThat(texts()).containsExactly("0", "1", "2", "3", "4", "5", "2");
+    }
+
+    @Test
+    void aHandlerThatThrowsGetsTheEventAgainWithGrowingPauses() {
+        PeerId leader = startConsuming(3);
+        AtomicInteger attempts = new AtomicInteger();
+        before = (peer, text) -> {
+            if (text.equals("1") && attempts.incrementAndGet() <= 6) {
+                throw new AssertionError("the webhook is down");
+            }
+        };
+        try (Warnings warnings = new Warnings()) {
+            note(leader, 0, 4);
+            run(2_000);
+            assertThat(warnings.take()).hasSize(3).allMatch(line -> line.contains("outbox fails at the event"));
+        }
+        assertThat(attempts).hasValue(5);
+        assertThat(advice(leader)).contains("the webhook is down");
+        assertThat(cluster.peers()).allMatch(peer -> lag(peer) >= 3);
+        run(5_000);
+        assertThat(texts()).isEqualTo(numbers(0, 4));
+        assertThat(advice(leader)).isEmpty();
+        assertThat(lag(leader)).isZero();
+    }
+
+    @Test
+    void positionsAreStoredInBatchesAndNotWhileIdle() {
+        PeerId leader = start(1, 1);
+        noteAtOnce(leader, 0, 600);
+        long emitted = cluster.status(leader).commitIndex();
+        consumeEverywhere();
+        long stored = cluster.status(leader).commitIndex();
+        assertThat(texts()).isEqualTo(numbers(0, 600));
+        assertThat(stored - emitted).isLessThan(10);
+        run(10_000);
+        assertThat(cluster.status(leader).commitIndex()).isEqualTo(stored);
+    }
+
+    @Test
+    void aPositionSurvivesASnapshotAndABackup() {
+        PeerId leader = startConsuming(1);
+        note(leader, 0, 3);
+        run(300);
+        var unused = checkpoint(leader);
+        note(restartAll(), 3, 5);
+        var backup = new ByteArrayOutputStream();
+        var admin = client().admin();
+        cluster.await(node(REMOTE).call(() -> admin.backup(backup)), SOON);
+
+        prepare(1, 2);
+        cluster.storage((node, storage) -> {
+            try {
+                Backup.restore(new ByteArrayInputStream(backup.toByteArray()), storage, GROUP, node.peer());
+                return storage;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        PeerId restored = cluster.start().awaitLeader(SOON);
+        note(restored, 5, 6);
+        assertThat(lag(restored)).isPositive();
+        consumeEverywhere();
+        assertThat(texts()).isEqualTo(numbers(0, 6));
+    }
+
+    private PeerId loseEvents() {
+        options.feedBytesMax(256);
+        PeerId first = startConsuming(1);
+        note(first, 0, 1);
+        run(300);
+        PeerId leader = restartAll();
+        noteAtOnce(leader, 1, 200);
+        handled.clear();
+        return leader;
+    }
+
+    private void assertHasOnlyTheLastOf(int count) {
+        assertThat(texts()).hasSizeBetween(1, count / 2).isEqualTo(numbers(count - handled.size(), count));
+    }
+
+    @Test
+    void lostEventsStopAConsumerUntilItIsRemoved() {
+        PeerId leader = loseEvents();
+        consumeEverywhere();
+        assertThat(handled).isEmpty();
+        assertThat(advice(leader)).contains("outbox has lost events", "remove-consumer outbox");
+        remove(REMOTE, NAME);
+        run(300);
+        assertHasOnlyTheLastOf(200);
+        assertThat(advice(leader)).isEmpty();
+    }
+
+    @Test
+    void aHandlerCanAcceptALoss() {
+        PeerId leader = loseEvents();
+        acceptsLoss = true;
+        consumeEverywhere();
+        assertHasOnlyTheLastOf(200);
+        assertThat(lag(leader)).isZero();
+    }
+
+    @Test
+    void aNewConsumerDoesNotPassEventsThatFollowItsCreation() {
+        options.feedBytesMax(256);
+        PeerId first = startConsuming(1);
+        run(1_000);
+        assertThat(advice(first)).isEmpty();
+        PeerId leader = restartAll();
+        noteAtOnce(leader, 0, 200);
+        consumeEverywhere();
+        assertThat(handled).isEmpty();
+        assertThat(advice(leader)).contains("outbox has lost events");
+    }
+
+    @Test
+    void onlyARetiredConsumerCanBeRemoved() {
+        PeerId first = startConsuming(3);
+        assertThatThrownBy(() -> remove(others(first).get(0), NAME))
+                .isInstanceOf(ConsensusException.ChangeRefused.class)
+                .hasMessageContaining("runs on " + first);
+        PeerId leader = restartAll();
+        PeerId follower = others(leader).get(0);
+        note(leader, 0, 2);
+        assertThat(advice(leader)).contains("outbox has waiting events");
+        assertThatThrownBy(() -> remove(follower, "outbx")).hasMessageContaining("only [outbox]");
+        remove(follower, NAME);
+        assertThat(advice(leader)).isEmpty();
+        assertThat(lag(leader)).isZero();
+    }
+
+    @Test
+    void aConsumerWaitsForVersion4() {
+        options.libraryVersion(3);
+        PeerId leader = startConsuming(1);
+        note(leader, 0, 3);
+        run(300);
+        assertThat(handled).isEmpty();
+        assertThat(advice(leader)).contains("outbox waits for version 4");
+        cluster.options(options.libraryVersion(4).build());
+        restartAll();
+        consumeEverywhere();
+        assertThat(texts()).isEqualTo(numbers(0, 3));
+    }
+
+    @Test
+    void aConsumerWaitsWhileTheGroupHasTooMany() {
+        PeerId first = start(1, 1);
+        IntStream.range(0, 64).forEach(i -> consume(first, "old" + i, event -> {}));
+        assertThatThrownBy(this::consumeEverywhere).hasMessageContaining("already has 64");
+        note(first, 0, 1);
+        run(500);
+        PeerId leader = restartAll();
+        consumeEverywhere();
+        assertThat(advice(leader)).contains("outbox waits, because the group has 64");
+        remove(leader, "old7");
+        run(300);
+        assertThat(texts()).containsExactly("0");
+    }
+
+    @Test
+    void refusesCallsThatCannotWork() {
+        PeerId leader = startConsuming(1);
+        assertThatThrownBy(this::consumeEverywhere).hasMessageContaining("already has the consumer outbox");
+        assertThatThrownBy(() -> consume(leader, "out box", event -> {})).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> client().consume(NAME, event -> {})).isInstanceOf(ConsensusException.NotSupported.class);
+        node(leader).run(replica(leader)::close);
+        assertThatThrownBy(() -> consume(leader, "late", event -> {})).isInstanceOf(ConsensusException.Halted.class);
+    }
+}
