@@ -118,13 +118,17 @@ final class GroupEntries implements Duty {
             ordering.proposeTick(engine, false);
         }
         // An entry would outdate the part of a migration that is being planned.
-        if (consumers.isDue() && !ordering.isHeld()) {
+        boolean hasConsumers = consumers.isDue() && !ordering.isHeld();
+        if (hasConsumers) {
             consumers.take().forEach(changes -> ordering.proposeConsumers(engine, changes));
         }
         for (long i = supplier.takeMissingEntries(tail.lastIndex()); i > 0; i--) {
             ordering.proposeEmpty(engine);
         }
-        migration.afterCommands();
+        // Those entries reach the log only with the next poll, so a part that is planned now would miss them.
+        if (!hasConsumers) {
+            migration.afterCommands();
+        }
     }
 
     private boolean isTickDue() {
