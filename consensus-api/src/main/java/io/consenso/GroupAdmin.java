@@ -74,7 +74,7 @@ public interface GroupAdmin {
      * unless it waits because its events are lost.
      */
     default CompletableFuture<Void> removeConsumer(String name) {
-        return CompletableFuture.failedFuture(new ConsensusException.NotSupported(
-                getClass().getName() + " does not implement removeConsumer(name)"));
+        return CompletableFuture.failedFuture(
+                new ConsensusException.NotSupported(getClass().getName() + " does not implement removeConsumer(name)"));
     }
 }

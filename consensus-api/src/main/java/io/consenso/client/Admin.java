@@ -140,8 +140,8 @@ public final class Admin implements GroupAdmin {
 
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
-        CompletableFuture<String> removed =
-                client.call(ClientRequest.newBuilder().setRemoveConsumer(name), Detour.TO_LEADER, timeout, answer -> name);
+        CompletableFuture<String> removed = client.call(
+                ClientRequest.newBuilder().setRemoveConsumer(name), Detour.TO_LEADER, timeout, answer -> name);
         CompletableFuture<Void> done = removed.thenAccept(ignored -> {});
         var unused = done.whenComplete((result, failure) -> removed.cancel(false));
         return done;

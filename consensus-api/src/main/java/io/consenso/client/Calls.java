@@ -113,7 +113,10 @@ final class Calls {
 
     /** Returns whether the request may change the group. */
     static boolean isChange(ClientRequest.Builder request) {
-        return request.hasChange() || request.hasTransferTo() || request.hasReplaceStorage() || request.hasRemoveConsumer();
+        return request.hasChange()
+                || request.hasTransferTo()
+                || request.hasReplaceStorage()
+                || request.hasRemoveConsumer();
     }
 
     /** Adds a request that began at {@code startNanos}. It is dropped when its future is cancelled. */

@@ -10,16 +10,74 @@ final class ConsumerMutants {
 
     static List<Mutant> all() {
         return List.of(
-mutant("consumer-passes-a-failed-event", "A handler that throws gets the event again.", "ConsumerRunner", "pause(\"fails at the event before \"", "unhandled = null; pause(\"fails at the event before \""),
-mutant("consumer-stores-before-it-handles", "A position is stored after its event is handled.", "ConsumerRunner", "Throwable thrown = call(() -> handler.handle(event));", "turn.handled(Place.of(event.next())); Throwable thrown = call(() -> handler.handle(event));").foundBy("NamedConsumerTest#aHandlerThatHangsStopsNothingElseAndEndsItsTurnWithTheLeadership"),
-mutant("consumer-passes-a-loss", "A consumer is told of events that are no longer kept.", "ConsumerRunner", "isNew && !Place.after(stored.createdAt()).isBefore(oldest)", "true"),
-mutant("new-consumer-passes-later-events", "A new consumer passes only lost events that are older than itself.", "ConsumerRunner", "isNew && !Place.after(stored.createdAt()).isBefore(oldest)", "isNew").foundBy("NamedConsumerTest#aNewConsumerDoesNotPassEventsThatFollowItsCreation"),
-mutant("consumer-without-a-window", "A runner stays close to the stored position.", "ConsumerTurn", "&& unstored.size() < UNSTORED_MAX", "").foundBy("NamedConsumerTest#aLeaderThatIsCutOffStopsAtTheEndOfItsWindow"),
-mutant("former-runner-stores", "Only the runner with the last claim stores a position.", "ConsumerPositions", "change.getRunner() == before.runner() &&", "").foundBy("ConsumerPositionsTest#aFormerRunnerChangesNothing"),
-mutant("position-goes-back", "The position of a consumer only advances.", "ConsumerPositions", "&& before.handled().isBefore(decode(change.getHandled()))", "").foundBy("ConsumerPositionsTest#aLatePositionOrClaimDoesNotGoBack"),
-mutant("consumers-not-in-snapshots", "A snapshot contains the positions of the consumers.", "Applier", "consumers.capture(header);", "").foundBy("NamedConsumerTest#aPositionSurvivesASnapshotAndABackup"),
-mutant("consumers-below-their-version", "A consumer logs nothing that an older build would ignore.", "Consumers", "Format.CONSUMERS.isWritten(context.options(), version)", "true").foundBy("NamedConsumerTest#aConsumerWaitsForVersion4"),
-mutant("position-outdates-an-update", "A stored position is no change of the state.", "Applier", "consumers.apply(entry.index(),", "changedAt = entry.index(); consumers.apply(entry.index(),").foundBy("ConsumerOfPrimaryTest#storedPositionsOutdateNoUpdate"));
+                mutant(
+                        "consumer-passes-a-failed-event",
+                        "A handler that throws gets the event again.",
+                        "ConsumerRunner",
+                        "pause(\"fails at the event before \"",
+                        "unhandled = null; pause(\"fails at the event before \""),
+                mutant(
+                                "consumer-stores-before-it-handles",
+                                "A position is stored after its event is handled.",
+                                "ConsumerRunner",
+                                "Throwable thrown = call(() -> handler.handle(event));",
+                                "turn.handled(Place.of(event.next())); Throwable thrown = call(() -> handler.handle(event));")
+                        .foundBy("NamedConsumerTest#aHandlerThatHangsStopsNothingElseAndEndsItsTurnWithTheLeadership"),
+                mutant(
+                        "consumer-passes-a-loss",
+                        "A consumer is told of events that are no longer kept.",
+                        "ConsumerRunner",
+                        "isNew && !Place.after(stored.createdAt()).isBefore(oldest)",
+                        "true"),
+                mutant(
+                                "new-consumer-passes-later-events",
+                                "A new consumer passes only lost events that are older than itself.",
+                                "ConsumerRunner",
+                                "isNew && !Place.after(stored.createdAt()).isBefore(oldest)",
+                                "isNew")
+                        .foundBy("NamedConsumerTest#aNewConsumerDoesNotPassEventsThatFollowItsCreation"),
+                mutant(
+                                "consumer-without-a-window",
+                                "A runner stays close to the stored position.",
+                                "ConsumerTurn",
+                                "&& unstored.size() < UNSTORED_MAX",
+                                "")
+                        .foundBy("NamedConsumerTest#aLeaderThatIsCutOffStopsAtTheEndOfItsWindow"),
+                mutant(
+                                "former-runner-stores",
+                                "Only the runner with the last claim stores a position.",
+                                "ConsumerPositions",
+                                "change.getRunner() == before.runner() &&",
+                                "")
+                        .foundBy("ConsumerPositionsTest#aFormerRunnerChangesNothing"),
+                mutant(
+                                "position-goes-back",
+                                "The position of a consumer only advances.",
+                                "ConsumerPositions",
+                                "&& before.handled().isBefore(decode(change.getHandled()))",
+                                "")
+                        .foundBy("ConsumerPositionsTest#aLatePositionOrClaimDoesNotGoBack"),
+                mutant(
+                                "consumers-not-in-snapshots",
+                                "A snapshot contains the positions of the consumers.",
+                                "Applier",
+                                "consumers.capture(header);",
+                                "")
+                        .foundBy("NamedConsumerTest#aPositionSurvivesASnapshotAndABackup"),
+                mutant(
+                                "consumers-below-their-version",
+                                "A consumer logs nothing that an older build would ignore.",
+                                "Consumers",
+                                "Format.CONSUMERS.isWritten(context.options(), version)",
+                                "true")
+                        .foundBy("NamedConsumerTest#aConsumerWaitsForVersion4"),
+                mutant(
+                                "position-outdates-an-update",
+                                "A stored position is no change of the state.",
+                                "Applier",
+                                "consumers.apply(entry.index(),",
+                                "changedAt = entry.index(); consumers.apply(entry.index(),")
+                        .foundBy("ConsumerOfPrimaryTest#storedPositionsOutdateNoUpdate"));
     }
 
     private static Mutant mutant(String name, String rule, String type, String original, String replacement) {

@@ -122,7 +122,8 @@ public final class ConsumerPositions {
         for (StoredConsumer each : all.getConsumersList()) {
             next.put(
                     each.getName(),
-                    new Stored(each.getRunner(), decode(each.getHandled()), each.getCreatedAt(), each.getWaitingFrom()));
+                    new Stored(
+                            each.getRunner(), decode(each.getHandled()), each.getCreatedAt(), each.getWaitingFrom()));
         }
         end = all.hasFeedEnd() ? decode(all.getFeedEnd()) : FIRST;
         isAnyIdle = !next.isEmpty();

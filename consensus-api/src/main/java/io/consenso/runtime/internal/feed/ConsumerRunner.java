@@ -158,7 +158,8 @@ final class ConsumerRunner {
                 return false;
             }
             if (reading == null) {
-                EventPosition from = nextPage != null ? nextPage : stored.handled().in(Optional.empty());
+                EventPosition from =
+                        nextPage != null ? nextPage : stored.handled().in(Optional.empty());
                 reading = feed.read(from, PAGE_BYTES, Long.MAX_VALUE);
                 var unused = reading.whenComplete((page, thrown) -> signal());
             }
@@ -192,11 +193,18 @@ final class ConsumerRunner {
             Place oldest = Place.of(loss.oldest());
             boolean isNew = !hasEvents && stored.handled().equals(ConsumerPositions.FIRST);
             if (isNew && !Place.after(stored.createdAt()).isBefore(oldest)) {
-                LOG.warn("{}: the new consumer {} begins at {}; older events are not kept", context.name(), name, loss.oldest());
+                LOG.warn(
+                        "{}: the new consumer {} begins at {}; older events are not kept",
+                        context.name(),
+                        name,
+                        loss.oldest());
             } else {
                 Throwable thrown = call(() -> handler.onLoss(loss));
                 if (thrown != null) {
-                    pause("has lost events, and waits; to accept the gap, run consenso remove-consumer " + name, thrown, true);
+                    pause(
+                            "has lost events, and waits; to accept the gap, run consenso remove-consumer " + name,
+                            thrown,
+                            true);
                     return false;
                 }
                 LOG.warn("{}: the consumer {} accepts a gap: {}", context.name(), name, loss.getMessage());

@@ -82,7 +82,8 @@ final class ConsumerTurn {
     }
 
     private void propose(boolean isUrgent) {
-        ConsumerChange.Builder change = ConsumerChange.newBuilder().setName(name).setRunner(runner);
+        ConsumerChange.Builder change =
+                ConsumerChange.newBuilder().setName(name).setRunner(runner);
         if (stage == Stage.CLAIMING) {
             change.setClaim(true);
         } else {

@@ -67,8 +67,8 @@ public final class Consumers {
     public void add(String name, FeedHandler<Bytes> handler) {
         requireName(name);
         Objects.requireNonNull(handler);
-        Feed source = feed.orElseThrow(() ->
-                new ConsensusException.NotSupported("the state machine emits no events, because it is no EffectSource"));
+        Feed source = feed.orElseThrow(() -> new ConsensusException.NotSupported(
+                "the state machine emits no events, because it is no EffectSource"));
         ConsumerRunner runner;
         synchronized (this) {
             requireRunning();
@@ -87,8 +87,9 @@ public final class Consumers {
 
     private static void requireName(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("the name of a consumer has 1 to 64 ASCII letters, digits, dots, hyphens "
-                    + "or underscores, but is " + ForeignText.quoted(name));
+            throw new IllegalArgumentException(
+                    "the name of a consumer has 1 to 64 ASCII letters, digits, dots, hyphens "
+                            + "or underscores, but is " + ForeignText.quoted(name));
         }
     }
 
@@ -165,7 +166,8 @@ public final class Consumers {
     private void answerRemovals(String name, boolean existed) {
         List<Removal> answered;
         synchronized (this) {
-            answered = removals.stream().filter(each -> each.name().equals(name)).toList();
+            answered =
+                    removals.stream().filter(each -> each.name().equals(name)).toList();
             removals.removeAll(answered);
         }
         for (Removal removal : answered) {
@@ -208,7 +210,9 @@ public final class Consumers {
                 .filter(name -> !own.containsKey(name) && positions.lag(name) > 0)
                 .map(name -> name + " has waiting events, but the leader does not run it; call consume on every "
                         + "member, or run consenso remove-consumer " + name);
-        return Stream.concat(own.entrySet().stream().flatMap(each -> problem(each.getKey(), each.getValue()).stream()), orphans)
+        return Stream.concat(
+                        own.entrySet().stream().flatMap(each -> problem(each.getKey(), each.getValue()).stream()),
+                        orphans)
                 .limit(SHOWN_MAX)
                 .map(text -> "the consumer " + text)
                 .reduce((left, right) -> left + "; " + right);

@@ -67,7 +67,10 @@ final class RemoteCalls {
     }
 
     static boolean isChange(ClientRequest request) {
-        return request.hasChange() || request.hasTransferTo() || request.hasReplaceStorage() || request.hasRemoveConsumer();
+        return request.hasChange()
+                || request.hasTransferTo()
+                || request.hasReplaceStorage()
+                || request.hasRemoveConsumer();
     }
 
     /** A check is logged, but it is no change: a client may repeat it. */

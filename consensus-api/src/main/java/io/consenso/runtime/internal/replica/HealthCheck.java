@@ -39,7 +39,9 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private Optional<String> ofFeatures() {
-        return joined(parts.apply.features().time().advice().text(), parts.apply.features().consumers().advice());
+        return joined(
+                parts.apply.features().time().advice().text(),
+                parts.apply.features().consumers().advice());
     }
 
     private static Optional<String> joined(Optional<String> first, Optional<String> second) {

@@ -230,7 +230,8 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                 group,
                 owned(
                         ResolvableType.forClassWithGenerics(TypedGroup.class, types),
-                        () -> LateHandle.typed(() -> handle(group, calls), () -> otherMembers(group), () -> schema(group))));
+                        () -> LateHandle.typed(
+                                () -> handle(group, calls), () -> otherMembers(group), () -> schema(group))));
     }
 
     private List<Replica> otherMembers(String group) {

@@ -32,7 +32,10 @@ final class LateHandle implements GroupCalls {
     }
 
     @SuppressWarnings("unchecked") // the bean definition has the type arguments of the schema
-    static TypedGroup<?, ?, ?, ?> typed(Supplier<GroupCalls> group, Supplier<List<? extends GroupCalls>> copies, Supplier<Schema<?, ?, ?, ?>> schema) {
+    static TypedGroup<?, ?, ?, ?> typed(
+            Supplier<GroupCalls> group,
+            Supplier<List<? extends GroupCalls>> copies,
+            Supplier<Schema<?, ?, ?, ?>> schema) {
         Supplier<Schema<Object, Object, Object, Object>> late =
                 once(() -> (Schema<Object, Object, Object, Object>) schema.get());
         return new LateHandle(once(group), copies)

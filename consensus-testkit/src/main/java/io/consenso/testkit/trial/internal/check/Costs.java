@@ -78,7 +78,9 @@ public final class Costs {
             int consumers = EntryCodec.consumerChanges(entry.payload()).stream()
                     .mapToInt(change -> 2 + change.getSerializedSize())
                     .sum();
-            return MigrationCodec.changedBytes(entry.payload()) + EntryCodec.leaseStampBytes(entry.payload()) + consumers;
+            return MigrationCodec.changedBytes(entry.payload())
+                    + EntryCodec.leaseStampBytes(entry.payload())
+                    + consumers;
         } catch (MalformedFrameException e) {
             throw new AssertionError("a replica logs an entry that cannot be decoded", e);
         }

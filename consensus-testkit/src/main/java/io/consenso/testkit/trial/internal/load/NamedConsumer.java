@@ -70,7 +70,10 @@ public final class NamedConsumer {
             return;
         }
         for (SimulatedNode node : cluster.nodes()) {
-            if (node.isUp() && cluster.replica(node.peer()).filter(replica -> !consuming.contains(replica)).isPresent()) {
+            if (node.isUp()
+                    && cluster.replica(node.peer())
+                            .filter(replica -> !consuming.contains(replica))
+                            .isPresent()) {
                 var unused = node.call(() -> {
                     cluster.replica(node.peer()).filter(consuming::add).ifPresent(replica -> consume(node, replica));
                     return CompletableFuture.completedFuture(true);
@@ -99,7 +102,8 @@ public final class NamedConsumer {
 
     @Override
     public String toString() {
-        return "the consumer of " + cluster.name() + " at event " + next + " of " + feed.events().size();
+        return "the consumer of " + cluster.name() + " at event " + next + " of "
+                + feed.events().size();
     }
 
     private void require(boolean condition, String otherwise) {
@@ -143,7 +147,9 @@ public final class NamedConsumer {
             require(first == null || first.equals(event.next()), "gets event " + number + " with another position");
             if (number != expected && number < next - REPEATS_MAX) {
                 // Lost events are no repetitions.
-                long repeats = positions.keySet().stream().filter(other -> other >= number && other < next).count();
+                long repeats = positions.keySet().stream()
+                        .filter(other -> other >= number && other < next)
+                        .count();
                 require(repeats <= REPEATS_MAX, "goes back to event " + number + " on " + node.peer());
             }
         }

@@ -74,7 +74,9 @@ class ConsumerOfPrimaryTest extends ClusterTest<PrimaryStateMachine> {
         PeerId leader = start(3, 1);
         List<String> events = new ArrayList<>();
         var replica = cluster.replica(leader).orElseThrow();
-        node(leader).run(() -> replica.consume("outbox", event -> events.add(event.value().toUtf8())));
+        node(leader)
+                .run(() -> replica.consume(
+                        "outbox", event -> events.add(event.value().toUtf8())));
         run(500);
         List<String> requests = IntStream.range(0, 10).mapToObj(String::valueOf).toList();
         requests.forEach(request -> cluster.await(send(leader, request), SOON));

@@ -22,7 +22,11 @@ class ConsumerPositionsTest {
     }
 
     private void store(long runner, long index) {
-        positions.apply(1, by(runner).setHandled(FeedPlace.newBuilder().setIndex(index).setOrdinal(1)).build());
+        positions.apply(
+                1,
+                by(runner)
+                        .setHandled(FeedPlace.newBuilder().setIndex(index).setOrdinal(1))
+                        .build());
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NamedConsumerTest extends NotesTest {
@@ -92,7 +93,10 @@ class NamedConsumerTest extends NotesTest {
     }
 
     private List<FeedEvent<String>> eventsOn(PeerId peer) {
-        return handled.stream().filter(call -> call.peer().equals(peer)).map(Call::event).toList();
+        return handled.stream()
+                .filter(call -> call.peer().equals(peer))
+                .map(Call::event)
+                .toList();
     }
 
     private static List<String> numbers(int from, int to) {
@@ -122,7 +126,8 @@ class NamedConsumerTest extends NotesTest {
         note(others(leader).get(0), 5, 10);
         run(300);
         assertThat(texts()).isEqualTo(numbers(0, 10));
-        assertThat(others(leader)).allMatch(peer -> lag(peer) == 0 && advice(peer).isEmpty());
+        assertThat(others(leader))
+                .allMatch(peer -> lag(peer) == 0 && advice(peer).isEmpty());
     }
 
     @Test
@@ -137,6 +142,7 @@ class NamedConsumerTest extends NotesTest {
         assertThat(texts()).isEqualTo(numbers(0, 7));
     }
 
+    @Tag("long")
     @Test
     void aLeaderThatIsCutOffStopsAtTheEndOfItsWindow() {
         PeerId leader = start(3, 1);
@@ -155,6 +161,7 @@ class NamedConsumerTest extends NotesTest {
         assertThat(eventsOn(leader)).isEqualTo(eventsOn(next).subList(0, 256));
     }
 
+    @Tag("long")
     @Test
     void aHandlerThatHangsStopsNothingElseAndEndsItsTurnWithTheLeadership() {
         PeerId leader = startConsuming(3);
@@ -266,6 +273,7 @@ class NamedConsumerTest extends NotesTest {
         assertThat(advice(leader)).isEmpty();
     }
 
+    @Tag("long")
     @Test
     void aHandlerCanAcceptALoss() {
         PeerId leader = loseEvents();
@@ -318,6 +326,7 @@ class NamedConsumerTest extends NotesTest {
         assertThat(texts()).isEqualTo(numbers(0, 3));
     }
 
+    @Tag("long")
     @Test
     void aConsumerWaitsWhileTheGroupHasTooMany() {
         PeerId first = start(1, 1);
@@ -338,7 +347,8 @@ class NamedConsumerTest extends NotesTest {
         PeerId leader = startConsuming(1);
         assertThatThrownBy(this::consumeEverywhere).hasMessageContaining("already has the consumer outbox");
         assertThatThrownBy(() -> consume(leader, "out box", event -> {})).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> client().consume(NAME, event -> {})).isInstanceOf(ConsensusException.NotSupported.class);
+        assertThatThrownBy(() -> client().consume(NAME, event -> {}))
+                .isInstanceOf(ConsensusException.NotSupported.class);
         node(leader).run(replica(leader)::close);
         assertThatThrownBy(() -> consume(leader, "late", event -> {})).isInstanceOf(ConsensusException.Halted.class);
     }
