@@ -55,7 +55,14 @@ final class FeedChecks {
                         random -> remote.contact(cluster.name()))));
         subscribers.forEach(Subscriber::start);
         consumer = new NamedConsumer(nodes.simulation(), nodes.application(), nodes.verdict(), feed, cluster);
-        consumer.start();
+        if (hasConsumer()) {
+            consumer.start();
+        }
+    }
+
+    /** In a group that stays at an older version, the consumer would wait for ever, and its advice would never end. */
+    private boolean hasConsumer() {
+        return nodes.library().expected() >= CONSUMERS_FROM_LIBRARY;
     }
 
     private Subscriber.Contact member(RandomGenerator random) {
@@ -81,7 +88,7 @@ final class FeedChecks {
             group.require(hasCaughtUp, "feed: " + subscriber + " does not catch up");
             subscriber.stop();
         }
-        if (nodes.library().expected() >= CONSUMERS_FROM_LIBRARY) {
+        if (hasConsumer()) {
             boolean hasCaughtUp = nodes.verdict()
                     .passUntil(consumer::hasCaughtUp, group.timeToCatchUp().plus(RecoveryChecks.LATE_FRAMES));
             group.require(hasCaughtUp, "feed: " + consumer + " does not catch up");
