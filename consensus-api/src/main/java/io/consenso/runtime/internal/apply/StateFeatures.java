@@ -9,6 +9,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.ViewableState;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.digest.RunningDigest;
+import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.time.GroupTime;
@@ -28,6 +29,7 @@ public final class StateFeatures {
     private final StateCheck check;
     private final GroupTime time;
     private final Migrations migrations;
+    private final Consumers consumers;
 
     /** Attaches the effects to the state, if it is an {@link EffectSource}. */
     StateFeatures(
@@ -57,6 +59,7 @@ public final class StateFeatures {
                 || state.feature(DiskState.class).isPresent();
         check = new StateCheck(context, state, views, effects, events);
         this.time = time;
+        consumers = new Consumers(context, feed());
         try {
             migrations = new Migrations(context, replication, outcomes, effects);
         } catch (Throwable t) {
@@ -100,6 +103,10 @@ public final class StateFeatures {
     /** Returns the change feed, if the state machine has effects. */
     public Optional<Feed> feed() {
         return effects == null ? Optional.empty() : Optional.of(effects.feed());
+    }
+
+    public Consumers consumers() {
+        return consumers;
     }
 
     public boolean hasViews() {
@@ -149,6 +156,7 @@ public final class StateFeatures {
     void stop(ConsensusException.Halted reason) {
         check.cancel();
         time.stop();
+        consumers.stop(reason);
         outdateViews();
         feed().ifPresent(feed -> feed.stop(reason));
     }

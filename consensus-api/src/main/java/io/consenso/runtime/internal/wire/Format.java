@@ -35,6 +35,9 @@ public enum Format {
     /** A snapshot that is a directory may have the timers and the older events in its files. */
     EFFECTS_ON_DISK(4, options -> true),
 
+    /** Entries and snapshots carry the positions of named consumers. */
+    CONSUMERS(4, options -> true),
+
     /** Entries end with the outcomes of earlier ones. The digest covers what a call leaves behind, in any order. */
     SEALS(4, options -> true),
 
