@@ -194,6 +194,7 @@ public final class Consumers {
     }
 
     private void positionsChanged() {
+        feed.ifPresent(kept -> kept.holdFrom(positions.lowestIndex()));
         if (epoch != 0) {
             signalAll();
         }
