@@ -15,7 +15,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +34,8 @@ final class DiskEvents implements OlderEvents {
     private final ReservedRows rows;
     private final long runMillis;
     private final ArrayDeque<Run> runs = new ArrayDeque<>();
-    private final AtomicLong bytes = new AtomicLong();
+    private long bytes;
     private volatile @Nullable Place keptFrom;
-    private volatile long oldestMillis = Long.MAX_VALUE;
 
     /** Consecutive blocks, with the sum of their checksums. */
     record Run(Place end, long bytes, long checksum, long firstMillis, long lastMillis) {
@@ -63,7 +61,7 @@ final class DiskEvents implements OlderEvents {
                     run.getFirstMillis(),
                     run.getLastMillis()));
         }
-        bytes.set(runs.stream().mapToLong(Run::bytes).sum());
+        bytes = runs.stream().mapToLong(Run::bytes).sum();
         if (!runs.isEmpty()) {
             beginAt(Place.ofStored(stored.getDiskFrom()));
         }
@@ -71,7 +69,6 @@ final class DiskEvents implements OlderEvents {
 
     private void beginAt(Place start) {
         keptFrom = runs.isEmpty() ? null : start;
-        oldestMillis = runs.isEmpty() ? Long.MAX_VALUE : runs.getFirst().firstMillis();
     }
 
     @Override
@@ -86,14 +83,14 @@ final class DiskEvents implements OlderEvents {
                 last == null || isComplete(last, added)
                         ? added
                         : runs.removeLast().and(added));
-        bytes.addAndGet(value.length);
+        bytes += value.length;
         if (last == null) {
             beginAt(block.start());
         }
     }
 
     private boolean isComplete(Run run, Run next) {
-        return run.bytes() >= bytes() / RUNS
+        return run.bytes() >= bytes / RUNS
                 || (next.lastMillis() - run.firstMillis() > runMillis && runs.size() < TIMED_RUNS_MAX);
     }
 
@@ -102,7 +99,7 @@ final class DiskEvents implements OlderEvents {
         Place end = null;
         while (!runs.isEmpty() && isExpired.test(runs.getFirst())) {
             Run oldest = runs.remove();
-            bytes.addAndGet(-oldest.bytes());
+            bytes -= oldest.bytes();
             end = oldest.end();
         }
         if (end != null) {
@@ -116,14 +113,14 @@ final class DiskEvents implements OlderEvents {
         return keptFrom;
     }
 
-    /** Returns the size of the events. Any thread. */
+    /** Returns the size of the events. */
     long bytes() {
-        return bytes.get();
+        return bytes;
     }
 
-    /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. Any thread. */
+    /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. */
     long oldestMillis() {
-        return oldestMillis;
+        return runs.isEmpty() ? Long.MAX_VALUE : runs.getFirst().firstMillis();
     }
 
     /** The rows may be dropped or replaced meanwhile, so only their keys prove that no event is missing. */

@@ -35,6 +35,10 @@ final class EventStore {
     private long publishedIndex;
     private long heldIndex = Long.MAX_VALUE;
 
+    // At the last publication.
+    private volatile long bytes;
+    private volatile long oldestMillis = Long.MAX_VALUE;
+
     // Changed under the lock. Only the overflow is also changed by other lanes.
     private final KeptEvents kept;
     private @Nullable DiskEvents disk;
@@ -117,6 +121,12 @@ final class EventStore {
     void published(long index) {
         publishedIndex = index;
         unpublishedBytes = 0;
+        long keptBytes = kept.bytes() + (disk == null ? 0 : disk.bytes());
+        // Most groups have no events, and so write nothing here.
+        if (keptBytes != 0 || bytes != 0) {
+            bytes = keptBytes;
+            oldestMillis = Math.min(kept.oldestMillis(), disk == null ? Long.MAX_VALUE : disk.oldestMillis());
+        }
     }
 
     void holdFrom(long index) {
@@ -158,12 +168,12 @@ final class EventStore {
     }
 
     /** Any thread. */
-    synchronized Found find(Place from, int bytes) {
+    synchronized Found find(Place from, int pageBytes) {
         OlderEvents older = disk != null ? disk : overflow;
         Place olderFrom = older == null ? null : older.keptFrom();
         Place keptFrom = olderFrom == null ? kept.keptFrom() : olderFrom;
         if (!from.isBefore(kept.keptFrom())) {
-            return new Found(keptFrom, kept.from(from, bytes), null);
+            return new Found(keptFrom, kept.from(from, pageBytes), null);
         } else if (!from.isBefore(keptFrom)) {
             burst.prolong();
         }
@@ -171,16 +181,13 @@ final class EventStore {
     }
 
     /** Any thread. */
-    synchronized long bytes() {
-        return kept.bytes() + (disk == null ? 0 : disk.bytes());
+    long bytes() {
+        return bytes;
     }
 
     /** Returns the log time of the oldest event, or {@link Long#MAX_VALUE}. Any thread. */
-    synchronized long oldestMillis() {
-        EventBlock inHeap = kept.oldest();
-        return Math.min(
-                inHeap == null ? Long.MAX_VALUE : inHeap.firstMillis(),
-                disk == null ? Long.MAX_VALUE : disk.oldestMillis());
+    long oldestMillis() {
+        return oldestMillis;
     }
 
     Optional<ReplicatedState.Snapshot> digestible() {

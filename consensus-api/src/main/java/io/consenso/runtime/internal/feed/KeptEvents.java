@@ -55,6 +55,11 @@ final class KeptEvents {
         return bytes;
     }
 
+    /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. */
+    long oldestMillis() {
+        return segments.isEmpty() ? Long.MAX_VALUE : segments.getFirst().firstMillis;
+    }
+
     boolean exceeds(long bytesMax) {
         return bytes > bytesMax && segments.size() > 1;
     }
