@@ -44,14 +44,14 @@ final class EffectsMutants {
                         "DiskTimers",
                         "rows.put(Family.TIMERS, stored.encode(), null);",
                         "",
-                        "DiskEffectsTest#timersAndEventsSurviveARestartAndReachAMemberThatWasAway"),
+                        "DiskEffectsTest#timersThatAreOnlyOnDiskFireUnlessTheyAreCancelled"),
                 mutant(
                         "timers-beyond-the-heap-forgotten",
                         "A timer that leaves the heap is read from the disk again.",
                         "NextTimers",
                         "bound = last;",
                         "",
-                        "DiskEffectsTest#timersAndEventsSurviveARestartAndReachAMemberThatWasAway"),
+                        "DiskEffectsTest#timersThatAreOnlyOnDiskFireUnlessTheyAreCancelled"),
                 mutant(
                         "effects-not-checked",
                         "A check covers the timers and events on disk.",

@@ -101,6 +101,17 @@ class DiskEffectsTest extends RemindersTest {
     }
 
     @Test
+    void timersThatAreOnlyOnDiskFireUnlessTheyAreCancelled() {
+        PeerId only = start(1);
+        execute(only, "plan t 50 10000 10000");
+        execute(only, "cancel t49");
+
+        run(20_000);
+
+        assertThat(subscribe(only, EventPosition.FIRST).texts).isEqualTo(numbers(0, 49));
+    }
+
+    @Test
     void timersAndEventsSurviveARestartAndReachAMemberThatWasAway() {
         PeerId leader = start(3);
         PeerId away = others(leader).get(0);
@@ -213,7 +224,7 @@ class DiskEffectsTest extends RemindersTest {
         options.haltOnDivergence(false);
         machines = peer -> {
             int number = cluster.peers().indexOf(peer);
-            return number < 3 ? Wrapper.losing(Family.values()[number]) : new Reminders.OnDisk(1);
+            return number < 3 ? Wrapper.losing(List.of(Family.values()).get(number)) : new Reminders.OnDisk(1);
         };
         PeerId leader = start(4);
         execute(leader, "plan t 20 3600000 0");
