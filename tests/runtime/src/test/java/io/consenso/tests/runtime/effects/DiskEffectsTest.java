@@ -91,6 +91,7 @@ class DiskEffectsTest extends RemindersTest {
     }
 
     @Test
+    @Tag("long")
     void timersExceedTheLimitOfTheHeap() {
         PeerId only = start(1);
         execute(only, planLarge("a"));
