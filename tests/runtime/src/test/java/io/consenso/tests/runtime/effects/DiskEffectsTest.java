@@ -91,6 +91,7 @@ class DiskEffectsTest extends RemindersTest {
     }
 
     @Test
+    @Tag("long")
     void timersExceedTheLimitOfTheHeap() {
         PeerId only = start(1);
         execute(only, planLarge("a"));
@@ -98,6 +99,17 @@ class DiskEffectsTest extends RemindersTest {
 
         assertThatThrownBy(() -> execute(only, "plan c 68 1 1000000")).hasMessageContaining("a command can set");
         assertThat(metric(only, Metric.TIMERS)).isEqualTo(34);
+    }
+
+    @Test
+    void timersThatAreOnlyOnDiskFireUnlessTheyAreCancelled() {
+        PeerId only = start(1);
+        execute(only, "plan t 50 10000 10000");
+        execute(only, "cancel t49");
+
+        run(20_000);
+
+        assertThat(subscribe(only, EventPosition.FIRST).texts).isEqualTo(numbers(0, 49));
     }
 
     @Test
@@ -213,7 +225,7 @@ class DiskEffectsTest extends RemindersTest {
         options.haltOnDivergence(false);
         machines = peer -> {
             int number = cluster.peers().indexOf(peer);
-            return number < 3 ? Wrapper.losing(Family.values()[number]) : new Reminders.OnDisk(1);
+            return number < 3 ? Wrapper.losing(List.of(Family.values()).get(number)) : new Reminders.OnDisk(1);
         };
         PeerId leader = start(4);
         execute(leader, "plan t 20 3600000 0");
