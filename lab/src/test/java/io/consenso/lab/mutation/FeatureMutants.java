@@ -71,8 +71,8 @@ final class FeatureMutants {
                         "replaced-timer-fires",
                         "A timer that was replaced does not fire.",
                         "TimerSet",
-                        "Timer former = remove(timer.name());",
-                        "Timer former = byName.get(timer.name());"),
+                        "remove(timer.name()); add(timer);",
+                        "add(timer);"),
                 mutant(
                         "timers-not-in-snapshots",
                         "A snapshot contains the timers.",
@@ -83,14 +83,14 @@ final class FeatureMutants {
                         "old-timers-survive-an-installation",
                         "A snapshot replaces all timers.",
                         "Timers",
-                        "set.clear();",
-                        ""),
+                        "heap.clear(); set = heap;",
+                        "set = heap;"),
                 mutant(
                         "timer-of-a-rejected-command-stays",
                         "The timers of a command that throws are discarded.",
                         "CommandEffects",
-                        "undo.forEach(Runnable::run);",
-                        ""),
+                        "timers.endCall(hasReturned);",
+                        "timers.endCall(true);"),
                 mutant(
                         "idle-leader-forgets-its-timers",
                         "An idle leader appends an entry for a timer.",
@@ -201,8 +201,9 @@ final class FeatureMutants {
                         "lost-events-skipped",
                         "A subscriber is told of events that are no longer kept.",
                         "Feed",
-                        "isForeign || from.isBefore(keptFrom)",
-                        "isForeign"),
+                        "from.isBefore(found.keptFrom())) { lose(request, found.keptFrom());",
+                        "from.isBefore(found.keptFrom())) { request.page().complete("
+                                + "new FeedPage(Bytes.EMPTY, found.keptFrom().in(own)));"),
                 mutant(
                         "loss-forgotten-by-a-snapshot",
                         "A snapshot says where its events begin.",
