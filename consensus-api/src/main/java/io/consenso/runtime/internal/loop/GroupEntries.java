@@ -148,7 +148,8 @@ final class GroupEntries implements Duty {
     /** A leader is idle after a run that has proposed all entries that are due. */
     @Override
     public State state(Progress progress) {
-        if (progress.role() == Role.LEADER && (versions.awaitsReplay() || ordering.owesLeaseStamp() || consumers.isDue())) {
+        if (progress.role() == Role.LEADER
+                && (versions.awaitsReplay() || ordering.owesLeaseStamp() || consumers.isDue())) {
             return State.BUSY;
         } else if (migration.isActive()) {
             return State.WATCHING;
