@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,13 @@ public final class Feed {
 
     private boolean hasEnded;
 
-    private record Request(EventPosition from, int bytesMax, long untilNanos, CompletableFuture<FeedPage> page) {}
+    /** @param isQueued whether it waits for the disk lane. Each publication would otherwise add it there again */
+    private record Request(
+            EventPosition from,
+            int bytesMax,
+            long untilNanos,
+            CompletableFuture<FeedPage> page,
+            AtomicBoolean isQueued) {}
 
     /** @param fault halts the replica, on any thread */
     public Feed(ReplicaContext context, Consumer<Throwable> fault) {
@@ -165,7 +172,7 @@ public final class Feed {
      * @param untilNanos {@link Long#MAX_VALUE} to wait until the feed is closed
      */
     public CompletableFuture<FeedPage> read(EventPosition from, int bytesMax, long untilNanos) {
-        Request request = new Request(from, bytesMax, untilNanos, new CompletableFuture<>());
+        Request request = new Request(from, bytesMax, untilNanos, new CompletableFuture<>(), new AtomicBoolean());
         synchronized (this) {
             if (closed != null) {
                 return CompletableFuture.failedFuture(closed);
@@ -241,8 +248,9 @@ public final class Feed {
             lose(request, found.keptFrom());
         } else if (older == null || from.index() > published) {
             complete(request, page(request, found.segments(), published), mayBeEmpty);
-        } else if (!answerWith(ahead.take(from), request, mayBeEmpty)) {
-            onDiskLane(() -> answerFrom(older, request, mayBeEmpty));
+        } else if (!answerWith(ahead.take(from), request, mayBeEmpty)
+                && !request.isQueued().getAndSet(true)) {
+            onDiskLane(() -> answerFrom(older, request));
         }
     }
 
@@ -279,10 +287,13 @@ public final class Feed {
         }
     }
 
-    private void answerFrom(OlderEvents older, Request request, boolean mayBeEmpty) {
+    private void answerFrom(OlderEvents older, Request request) {
+        request.isQueued().set(false);
         if (request.page().isDone()) {
             return;
         }
+        boolean mayBeEmpty =
+                request.untilNanos() != Long.MAX_VALUE && context.host().nanoTime() - request.untilNanos() >= 0;
         Place from = Place.of(request.from());
         try {
             if (answerWith(older.read(from, ahead.bytesToRead(request.bytesMax())), request, mayBeEmpty)) {
@@ -309,6 +320,10 @@ public final class Feed {
         }
         FeedPage page =
                 page(request, parts.stream().map(OlderEvents.Part::events).toList(), published());
+        if (parts.get(0).events().length() > 2L * request.bytesMax()) {
+            // A slice would keep the whole part in memory, once for each reader.
+            page = new FeedPage(Bytes.wrap(page.events().toArray()), page.next());
+        }
         ahead.put(Place.of(page.next()), parts, request.bytesMax());
         complete(request, page, mayBeEmpty);
         return true;
