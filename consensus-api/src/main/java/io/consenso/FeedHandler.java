@@ -12,7 +12,8 @@ package io.consenso;
 public interface FeedHandler<E> {
     /**
      * Handles an event. If this method throws, it gets the same event again after a pause of 0.1 to 10 s, and later events
-     * wait. An event can also come again after a change of the leader; {@link FeedEvent#next} identifies it.
+     * wait. An event can also come again after a change of the leader or a restore; {@link FeedEvent#next} identifies
+     * it. Only a recovery from a lost majority gives it another position.
      */
     void handle(FeedEvent<E> event) throws Exception;
 

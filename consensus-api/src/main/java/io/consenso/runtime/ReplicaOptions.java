@@ -178,6 +178,10 @@ public final class ReplicaOptions {
         return set.feedRetentionBytes.orElse(set.feedRetention.isPresent() ? Long.MAX_VALUE : 1L << 30);
     }
 
+    public long consumerBacklogBytesMax() {
+        return set.consumerBacklogBytesMax;
+    }
+
     public int parallelQueriesMax() {
         return set.parallelQueriesMax;
     }
@@ -277,6 +281,7 @@ public final class ReplicaOptions {
         private long feedBytesMax = 16L << 20;
         private Optional<Duration> feedRetention = Optional.empty();
         private OptionalLong feedRetentionBytes = OptionalLong.empty();
+        private long consumerBacklogBytesMax = 4L << 30;
         private int parallelQueriesMax = 8;
         private Optional<Boolean> haltOnDivergence = Optional.empty();
         private boolean replyAfterSeal;
@@ -510,6 +515,15 @@ public final class ReplicaOptions {
             return this;
         }
 
+        /**
+         * Sets how many bytes of events a {@code RocksStateMachine} keeps for a named consumer that has not handled them,
+         * even beyond the retention. A consumer that is further behind loses those that have passed it. Default: 4 GiB.
+         */
+        public Builder consumerBacklogBytesMax(long bytes) {
+            consumerBacklogBytesMax = bytes;
+            return this;
+        }
+
         /** Sets how many queries of a {@link io.consenso.ViewableState} run at the same time. Default: 8. */
         public Builder parallelQueriesMax(int queries) {
             parallelQueriesMax = queries;
@@ -571,6 +585,7 @@ public final class ReplicaOptions {
             }
             feedRetention.ifPresent(age -> requirePositive("feedRetention", age.toMillis()));
             feedRetentionBytes.ifPresent(bytes -> requirePositive("feedRetentionBytes", bytes));
+            requirePositive("consumerBacklogBytesMax", consumerBacklogBytesMax);
             requirePositive("parallelQueriesMax", parallelQueriesMax);
             return new ReplicaOptions(copy());
         }

@@ -72,6 +72,20 @@ final class ConsumerMutants {
                                 "true")
                         .foundBy("NamedConsumerTest#aConsumerWaitsForVersion4"),
                 mutant(
+                                "backlog-not-held",
+                                "A feed on disk keeps the events that a consumer has not handled.",
+                                "Backlog",
+                                "slowest == null || !slowest.handled().isBefore(end)",
+                                "true")
+                        .foundBy("DiskConsumerTest#aBacklogIsReportedAndThenLimited"),
+                mutant(
+                                "backlog-without-a-limit",
+                                "A consumer cannot fill the disk.",
+                                "Backlog",
+                                "return isLost;",
+                                "return false;")
+                        .foundBy("DiskConsumerTest#aBacklogIsReportedAndThenLimited"),
+                mutant(
                                 "position-outdates-an-update",
                                 "A stored position is no change of the state.",
                                 "Applier",

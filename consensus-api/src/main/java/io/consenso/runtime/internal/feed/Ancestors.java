@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class Ancestors {
     private final KnownIdentity identity;
 
-    // Guarded by this. Each position is the end of what a history shares with this one.
+    // Guarded by this. Each position is the end of what a history shares with this one, the oldest first.
     private List<EventPosition> stored = List.of();
     private Optional<EventPosition> endOfSnapshot = Optional.empty();
 
@@ -33,6 +33,11 @@ final class Ancestors {
                 .filter(end -> !end.history().orElseThrow().differsFrom(history))
                 .map(Place::of)
                 .findFirst();
+    }
+
+    /** Returns the ancestor in which this entry was applied first, or empty if the entry is of this history. */
+    Optional<GroupIdentity> originOf(long index) {
+        return all().stream().filter(end -> index < end.index()).findFirst().flatMap(EventPosition::history);
     }
 
     /** A replica restores its snapshot before it knows whether that is the backup. */

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.feed;
 
 import io.consenso.runtime.proto.ConsumerChange;
+import io.consenso.runtime.proto.ConsumerReport;
 import io.consenso.runtime.proto.FeedPlace;
 import io.consenso.runtime.proto.StoredConsumer;
 import io.consenso.runtime.proto.StoredConsumers;
@@ -48,12 +49,15 @@ public final class ConsumerPositions {
         return now.size() < COUNT_MAX || now.containsKey(name);
     }
 
-    /** Returns the lowest entry whose events a consumer may need, or {@link Long#MAX_VALUE} if there is no consumer. */
-    public long lowestIndex() {
-        return table.values().stream()
-                .mapToLong(stored -> stored.handled().index())
-                .min()
-                .orElse(Long.MAX_VALUE);
+    /** Returns the position and the lag of each consumer, sorted by name. */
+    public List<ConsumerReport> reports() {
+        return table.entrySet().stream()
+                .map(each -> ConsumerReport.newBuilder()
+                        .setName(each.getKey())
+                        .setHandled(encode(each.getValue().handled()))
+                        .setLag(lag(each.getKey()))
+                        .build())
+                .toList();
     }
 
     /** Returns the number of log entries from the slowest consumer to the newest event, or 0 if no event waits. */

@@ -9,6 +9,7 @@ import io.consenso.EventsLostException;
 import io.consenso.FeedEvent;
 import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
+import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
@@ -132,11 +133,15 @@ final class ConsumerRunner {
                 events.next();
                 // A slice would keep its whole page in memory.
                 unhandled = new FeedEvent<>(
-                        Bytes.wrap(events.value().toArray()),
-                        events.after().in(Objects.requireNonNull(nextPage).history()));
+                        Bytes.wrap(events.value().toArray()), events.after().in(origin()));
             }
             FeedEvent<Bytes> event = unhandled;
             return event == null ? turnPage() : deliver(event);
+        }
+
+        /** Returns the history that has emitted the current event, so that a restore does not change its position. */
+        private Optional<GroupIdentity> origin() {
+            return feed.ancestors().originOf(events.index()).or(Objects.requireNonNull(nextPage)::history);
         }
 
         private boolean deliver(FeedEvent<Bytes> event) {

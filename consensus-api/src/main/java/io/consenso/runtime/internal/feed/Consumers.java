@@ -81,6 +81,7 @@ public final class Consumers {
             Map<String, ConsumerRunner> next = new TreeMap<>(runners);
             next.put(name, runner);
             runners = next;
+            holdForSlowest();
         }
         runner.signal();
     }
@@ -160,6 +161,7 @@ public final class Consumers {
         }
         if (!changes.isEmpty()) {
             positionsChanged();
+            feed.ifPresent(Feed::dropReleased);
         }
     }
 
@@ -194,10 +196,21 @@ public final class Consumers {
     }
 
     private void positionsChanged() {
-        feed.ifPresent(kept -> kept.holdFrom(positions.lowestIndex()));
+        holdForSlowest();
         if (epoch != 0) {
             signalAll();
         }
+    }
+
+    /** A consumer of this replica counts before the group has stored it, which may take until this replica leads. */
+    private synchronized void holdForSlowest() {
+        Optional<Backlog.Holder> slowest = Stream.concat(positions.names().stream(), runners.keySet().stream())
+                .map(name -> {
+                    ConsumerPositions.Stored stored = positions.get(name);
+                    return new Backlog.Holder(name, stored == null ? ConsumerPositions.FIRST : stored.handled());
+                })
+                .reduce((left, right) -> right.handled().isBefore(left.handled()) ? right : left);
+        feed.ifPresent(kept -> kept.backlog().holdFor(slowest.orElse(null)));
     }
 
     private void signalAll() {
@@ -211,10 +224,11 @@ public final class Consumers {
                 .filter(name -> !own.containsKey(name) && positions.lag(name) > 0)
                 .map(name -> name + " has waiting events, but the leader does not run it; call consume on every "
                         + "member, or run consenso remove-consumer " + name);
+        Stream<String> waiting = Stream.concat(
+                own.entrySet().stream().flatMap(each -> problem(each.getKey(), each.getValue()).stream()), orphans);
         return Stream.concat(
-                        own.entrySet().stream().flatMap(each -> problem(each.getKey(), each.getValue()).stream()),
-                        orphans)
-                .limit(SHOWN_MAX)
+                        waiting.limit(SHOWN_MAX),
+                        feed.flatMap(kept -> kept.backlog().advice()).stream())
                 .map(text -> "the consumer " + text)
                 .reduce((left, right) -> left + "; " + right);
     }

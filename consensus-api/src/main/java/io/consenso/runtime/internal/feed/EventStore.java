@@ -31,9 +31,9 @@ final class EventStore {
     private final long retentionMillis;
     private final BooleanSupplier hasReaders;
     private final Burst burst;
+    private final Backlog backlog;
     private long unpublishedBytes;
     private long publishedIndex;
-    private long heldIndex = Long.MAX_VALUE;
 
     // At the last publication.
     private volatile long bytes;
@@ -61,6 +61,7 @@ final class EventStore {
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
         burst = new Burst(host, lane, heapBytesMax, this::dropOverflow);
+        backlog = new Backlog(name, host, options.consumerBacklogBytesMax());
         kept = new KeptEvents(heapBytesMax);
     }
 
@@ -129,8 +130,9 @@ final class EventStore {
         }
     }
 
-    void holdFrom(long index) {
-        heldIndex = index;
+    /** Any thread. */
+    Backlog backlog() {
+        return backlog;
     }
 
     /** Keeps the older events in these rows, until a snapshot is restored. */
@@ -152,19 +154,20 @@ final class EventStore {
         }
         long extraBytes = burst.extraBytes();
         long keptMillis = extraBytes > 0 ? Long.MIN_VALUE : logMillis - retentionMillis;
-        older.dropWhile(run -> mayDrop(run.end())
-                && (run.lastMillis() < keptMillis || older.bytes() - run.bytes() - extraBytes >= retentionBytes));
+        older.dropWhile(
+                run -> (run.lastMillis() < keptMillis || older.bytes() - run.bytes() - extraBytes >= retentionBytes)
+                        && mayDrop(run.end(), older.bytes() - run.bytes()));
         while (older.keptFrom() == null) {
             EventBlock oldest = kept.oldest();
-            if (oldest == null || oldest.lastMillis() >= keptMillis || !mayDrop(oldest.end())) {
+            if (oldest == null || oldest.lastMillis() >= keptMillis || !mayDrop(oldest.end(), 0)) {
                 break;
             }
             removeOldest();
         }
     }
 
-    private boolean mayDrop(Place end) {
-        return end.index() <= publishedIndex && end.index() < heldIndex;
+    private boolean mayDrop(Place end, long laterBytes) {
+        return end.index() <= publishedIndex && backlog.releases(end, laterBytes);
     }
 
     /** Any thread. */

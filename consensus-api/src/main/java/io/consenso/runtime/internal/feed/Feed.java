@@ -46,6 +46,7 @@ public final class Feed {
     // Apply lane only.
     private boolean hasNews;
     private boolean knowsHistory;
+    private long expiryMillis;
 
     // Guarded by this.
     private final Set<Request> waiting = new LinkedHashSet<>();
@@ -113,17 +114,23 @@ public final class Feed {
         store.moveTo(rows);
     }
 
-    /**
-     * Lets the events on disk from this entry on outlive the retention; {@link Long#MAX_VALUE} for none. No snapshot has
-     * this index. After a restore, nothing is dropped before the next entry begins. Apply lane.
-     */
-    public void holdFrom(long index) {
-        store.holdFrom(index);
+    Backlog backlog() {
+        return store.backlog();
+    }
+
+    Ancestors ancestors() {
+        return ancestors;
     }
 
     /** Drops the events on disk that have passed the retention at this log time. Apply lane. */
     public void dropExpired(long logMillis) {
-        store.dropExpired(logMillis);
+        expiryMillis = logMillis;
+        dropReleased();
+    }
+
+    /** Repeats {@link #dropExpired} within an entry that has changed consumers. Apply lane. */
+    void dropReleased() {
+        store.dropExpired(expiryMillis);
     }
 
     /** Returns the size of the kept events. */

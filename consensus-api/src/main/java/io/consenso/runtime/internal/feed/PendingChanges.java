@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Collects the changes of consumers until the leader's loop proposes them. A later position replaces an earlier one. A
@@ -73,7 +74,16 @@ public final class PendingChanges {
 
     /** Removes all changes, and returns those of each entry. */
     public synchronized List<List<ConsumerChange>> take() {
-        List<ConsumerChange> all = List.copyOf(changes.values());
+        return take(change -> true);
+    }
+
+    /** Removes all changes, and returns only the removals. */
+    public synchronized List<List<ConsumerChange>> takeRemovals() {
+        return take(ConsumerChange::getRemove);
+    }
+
+    private List<List<ConsumerChange>> take(Predicate<ConsumerChange> isWanted) {
+        List<ConsumerChange> all = changes.values().stream().filter(isWanted).toList();
         clear();
         List<List<ConsumerChange>> entries = new ArrayList<>();
         for (int from = 0; from < all.size(); from += PER_ENTRY_MAX) {

@@ -135,6 +135,13 @@ final class GroupEntries implements Duty {
         }
     }
 
+    /** Appends removals of consumers while commands are refused for lack of space. They free the events that are held. */
+    void proposeRemovals(Engine<?> engine) {
+        if (consumers.isDue() && !ordering.isHeld()) {
+            consumers.takeRemovals().forEach(changes -> ordering.proposeConsumers(engine, changes));
+        }
+    }
+
     private boolean isTickDue() {
         return apply.features().isTimerDue() || ordering.owesLeaseStamp();
     }
@@ -148,7 +155,8 @@ final class GroupEntries implements Duty {
     /** A leader is idle after a run that has proposed all entries that are due. */
     @Override
     public State state(Progress progress) {
-        if (progress.role() == Role.LEADER && (versions.awaitsReplay() || ordering.owesLeaseStamp() || consumers.isDue())) {
+        if (progress.role() == Role.LEADER
+                && (versions.awaitsReplay() || ordering.owesLeaseStamp() || consumers.isDue())) {
             return State.BUSY;
         } else if (migration.isActive()) {
             return State.WATCHING;

@@ -260,6 +260,9 @@ public final class ReplicaLoop<M> {
         Progress progress = current.progress();
         boolean isSteady = shortPath.isSteady();
         clocks.follow(progress, now);
+        if (!isSteady && !operations.space().allowsCommands() && mayAppend(progress) && !reserve.isFull()) {
+            groupEntries.proposeRemovals(engine);
+        }
         if (mayPropose(progress)) {
             if (isSteady) {
                 ordering.proposeCommands(engine, progress.commitIndex(), now);

@@ -46,11 +46,11 @@ class EventStoreTest {
         EventStore store = filled(ReplicaOptions.builder().feedRetentionBytes(1).feedRetention(Duration.ofMillis(1)));
         store.published(100);
 
-        store.holdFrom(held);
+        store.backlog().holdFor(new Backlog.Holder("outbox", new Place(held, 0)));
         store.dropExpired(1_000);
         assertThat(firstIndex(store)).isBetween(held - 3L, (long) held);
 
-        store.holdFrom(Long.MAX_VALUE);
+        store.backlog().holdFor(null);
         store.dropExpired(1_000);
         assertThat(firstIndex(store)).isEqualTo(101);
         assertThat(rows.view().all(Family.EVENTS)).isEmpty();

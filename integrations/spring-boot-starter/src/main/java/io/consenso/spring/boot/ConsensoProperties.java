@@ -148,6 +148,7 @@ record ConsensoProperties(
      * @param replyAfterSeal Whether a reply waits until the log also has its outcome, which takes a second round. The same on all members.
      * @param feedRetention How long a state machine in RocksDB keeps events. By default, for any time.
      * @param feedRetentionBytes How much of its events a state machine in RocksDB keeps on disk. By default 1 GB, or any size if feed-retention is set.
+     * @param consumerBacklogBytesMax How much of its events it keeps for a named consumer that is behind, even beyond the retention.
      */
     record Replica(
             @DefaultValue("4MB") DataSize commandBytesMax,
@@ -162,7 +163,8 @@ record ConsensoProperties(
             @Nullable Integer libraryVersion,
             @DefaultValue("false") boolean replyAfterSeal,
             @Nullable Duration feedRetention,
-            @Nullable DataSize feedRetentionBytes) {}
+            @Nullable DataSize feedRetentionBytes,
+            @DefaultValue("4GB") DataSize consumerBacklogBytesMax) {}
 
     /**
      * Locks, leader latches, counters and maps.

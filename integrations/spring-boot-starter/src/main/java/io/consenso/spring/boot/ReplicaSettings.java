@@ -50,6 +50,7 @@ record ReplicaSettings(ConsensoProperties properties, GroupBeans beans, ObjectPr
                         replica.snapshotEntries(), replica.snapshotBytes().toBytes(), replica.snapshotInterval())
                 .version(replica.version())
                 .replyAfterSeal(replica.replyAfterSeal())
+                .consumerBacklogBytesMax(replica.consumerBacklogBytesMax().toBytes())
                 .compressSnapshots(replica.compressSnapshots());
         Optional.ofNullable(replica.libraryVersion()).ifPresent(options::libraryVersion);
         Optional.ofNullable(replica.feedRetention()).ifPresent(options::feedRetention);

@@ -388,6 +388,7 @@ class MemberTest {
                 Tally.class,
                 SeenOptions.class,
                 alone(),
+                "consenso.replica.consumer-backlog-bytes-max=30GB",
                 "consenso.replica.feed-retention=7d",
                 "consenso.replica.feed-retention-bytes=20GB")) {
             assertThat(context.getBean(SeenOptions.class).byGroup.values())
@@ -395,6 +396,7 @@ class MemberTest {
                     .allSatisfy(options -> {
                         assertThat(options.feedRetention()).contains(Duration.ofDays(7));
                         assertThat(options.feedRetentionBytes()).isEqualTo(20L << 30);
+                        assertThat(options.consumerBacklogBytesMax()).isEqualTo(30L << 30);
                     });
         }
     }

@@ -29,15 +29,19 @@ class ConsumerPositionsTest {
                         .build());
     }
 
+    private long storedIndex() {
+        return positions.reports().get(0).getHandled().getIndex();
+    }
+
     @Test
     void aFormerRunnerChangesNothing() {
         claim(1);
         store(1, 10);
         claim(2);
         store(1, 20);
-        assertThat(positions.lowestIndex()).isEqualTo(10);
+        assertThat(storedIndex()).isEqualTo(10);
         store(2, 15);
-        assertThat(positions.lowestIndex()).isEqualTo(15);
+        assertThat(storedIndex()).isEqualTo(15);
     }
 
     @Test
@@ -46,7 +50,7 @@ class ConsumerPositionsTest {
         store(1, 20);
         store(1, 10);
         claim(1);
-        assertThat(positions.lowestIndex()).isEqualTo(20);
+        assertThat(storedIndex()).isEqualTo(20);
     }
 
     @Test
@@ -54,7 +58,7 @@ class ConsumerPositionsTest {
         claim(1);
         positions.apply(1, by(0).setRemove(true).build());
         store(1, 10);
-        assertThat(positions.lowestIndex()).isEqualTo(Long.MAX_VALUE);
+        assertThat(positions.reports()).isEmpty();
     }
 
     @Test

@@ -1,0 +1,91 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.ForeignText;
+import io.consenso.spi.Host;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Lets the events on disk that the slowest consumer has not handled outlive the retention, up to a size. Reports the
+ * consumer from a quarter of that size on.
+ */
+final class Backlog {
+    private static final Logger LOG = ForeignText.logger(Feed.class);
+    private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private final String name;
+    private final Host host;
+    private final long bytesMax;
+    private volatile @Nullable Holder holder;
+
+    /** A consumer before this place has a large backlog. */
+    private volatile Place largeBefore = ConsumerPositions.FIRST;
+
+    // Apply lane only.
+    private long holdWarningAtNanos = Long.MIN_VALUE;
+    private long lossWarningAtNanos = Long.MIN_VALUE;
+
+    /** The slowest consumer. */
+    record Holder(String name, Place handled) {}
+
+    Backlog(String name, Host host, long bytesMax) {
+        this.name = name;
+        this.host = host;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Any thread. */
+    void holdFor(@Nullable Holder slowest) {
+        holder = slowest;
+    }
+
+    /**
+     * Returns whether the events before this place, which have passed the retention, may be dropped. Apply lane.
+     *
+     * @param laterBytes the size of the events that would stay
+     */
+    boolean releases(Place end, long laterBytes) {
+        Holder slowest = holder;
+        if (slowest == null || !slowest.handled().isBefore(end)) {
+            return true;
+        } else if (laterBytes < bytesMax / 4) {
+            return false;
+        }
+        largeBefore = end;
+        boolean isLost = laterBytes >= bytesMax;
+        warn(slowest, isLost);
+        return isLost;
+    }
+
+    private void warn(Holder slowest, boolean isLost) {
+        long now = host.nanoTime();
+        if (isLost && now >= lossWarningAtNanos) {
+            lossWarningAtNanos = now + WARNING_PAUSE_NANOS;
+            LOG.error(
+                    "{}: the consumer {} loses events, because it is behind by more than the retention and"
+                            + " consumerBacklogBytesMax ({} bytes)",
+                    name,
+                    slowest.name(),
+                    bytesMax);
+        } else if (!isLost && now >= holdWarningAtNanos) {
+            holdWarningAtNanos = now + WARNING_PAUSE_NANOS;
+            LOG.warn("{}: the consumer {}", name, describe(slowest));
+        }
+    }
+
+    /** Names the consumer with a large backlog, if there is one. Any thread. */
+    Optional<String> advice() {
+        return Optional.ofNullable(holder)
+                .filter(slowest -> slowest.handled().isBefore(largeBefore))
+                .map(this::describe);
+    }
+
+    private String describe(Holder slowest) {
+        return slowest.name() + " keeps events beyond the retention, and loses them at consumerBacklogBytesMax ("
+                + bytesMax + " bytes); let it catch up, or retire it";
+    }
+}
