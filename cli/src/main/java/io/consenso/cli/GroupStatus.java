@@ -44,7 +44,8 @@ record GroupStatus(String group, List<Row> members) {
             List<Divergences.Report> divergences,
             @Nullable String advice,
             @Nullable Integer toleratedFailures,
-            @Nullable String migration) {
+            @Nullable String migration,
+            List<ConsumerRow> consumers) {
         static Row of(MemberDetails details) {
             MemberStatus status = details.status();
             return new Row(
@@ -60,17 +61,28 @@ record GroupStatus(String group, List<Row> members) {
                             .toList(),
                     details.advice().orElse(null),
                     details.toleratedFailures().stream().boxed().findAny().orElse(null),
-                    details.migration().map(MigrationStatus::toString).orElse(null));
+                    details.migration().map(MigrationStatus::toString).orElse(null),
+                    details.consumers().stream()
+                            .map(each ->
+                                    new ConsumerRow(each.name(), each.position().toString(), each.lag()))
+                            .toList());
         }
 
         static Row silent(PeerId id) {
-            return new Row(id.value(), "unknown", null, null, null, null, "no answer", List.of(), null, null, null);
+            return new Row(
+                    id.value(), "unknown", null, null, null, null, "no answer", List.of(), null, null, null, List.of());
         }
 
         List<String> cells() {
             return Stream.of(id, role, epoch, committed, applied, snapshot, health)
                     .map(value -> Objects.toString(value, "-"))
                     .toList();
+        }
+    }
+
+    record ConsumerRow(String name, String position, long lag) {
+        String line() {
+            return "Consumer " + name + ": position " + position + ", lag " + lag;
         }
     }
 
@@ -126,6 +138,9 @@ record GroupStatus(String group, List<Row> members) {
                 .filter(row -> row.migration() != null)
                 .max(Comparator.comparing(row -> row.role().equals("leader")))
                 .ifPresent(row -> lines.add(row.id() + " reports the " + row.migration()));
+        members.stream()
+                .max(Comparator.comparingLong(row -> Objects.requireNonNullElse(row.applied(), 0L)))
+                .ifPresent(row -> row.consumers().forEach(consumer -> lines.add(consumer.line())));
         advisers().forEach((advice, ids) -> lines.add("Advice of " + String.join(", ", ids) + ": " + advice));
         return lines;
     }

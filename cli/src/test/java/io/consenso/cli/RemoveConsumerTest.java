@@ -83,7 +83,10 @@ class RemoveConsumerTest {
                 assertThat(run(1, "remove-consumer", "outbox")).contains("outbox runs on a");
             }
             start(node).typed(SCHEMA).propose("second").get();
-            assertThat(run(0, "status")).contains("outbox has waiting events");
+            assertThat(run(0, "status"))
+                    .contains("outbox has waiting events")
+                    .containsPattern("Consumer outbox: position \\d+\\.\\d, lag [1-9]");
+            assertThat(run(0, "status", "--json")).contains("\"consumers\":[{\"name\":\"outbox\",\"position\":\"");
             assertThat(run(0, "remove-consumer", "outbox")).contains("outbox is removed");
             assertThat(run(1, "remove-consumer", "outbox")).contains("no consumer outbox");
         }

@@ -9,6 +9,7 @@ import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.MemberReport;
@@ -23,6 +24,7 @@ public final class MemberDetails {
     private final OptionalInt toleratedFailures;
     private final List<Divergence> divergences;
     private final Optional<MigrationStatus> migration;
+    private final List<ConsumerStatus> consumers;
 
     private MemberDetails(MemberReport report) {
         status = new MemberStatus(
@@ -43,6 +45,10 @@ public final class MemberDetails {
                 .toList();
         migration =
                 report.hasMigration() ? Optional.of(MigrationCodec.decode(report.getMigration())) : Optional.empty();
+        consumers = report.getConsumersList().stream()
+                .map(each -> new ConsumerStatus(
+                        ForeignText.line(each.getName()), Place.decode(each.getHandled()), each.getLag()))
+                .toList();
     }
 
     static MemberDetails of(MemberReport report) {
@@ -71,6 +77,11 @@ public final class MemberDetails {
     /** Returns {@link io.consenso.runtime.Replica#migration}. */
     public Optional<MigrationStatus> migration() {
         return migration;
+    }
+
+    /** Returns the named consumers of the group, sorted by name. */
+    public List<ConsumerStatus> consumers() {
+        return consumers;
     }
 
     /** Returns the members that this one knows to differ from the group. */

@@ -92,6 +92,7 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                 .setAppliedIndex(status.appliedIndex())
                 .setSnapshotIndex(status.snapshotIndex())
                 .setMembership(MembershipCodec.toByteString(status.membership()))
+                .addAllConsumers(replica.consumers())
                 .setLive(health.isLive());
         health.problem().ifPresent(report::setProblem);
         replica.advice().ifPresent(report::setAdvice);

@@ -15,6 +15,7 @@ import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.proto.CheckReply;
+import io.consenso.runtime.proto.ConsumerReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -43,6 +44,8 @@ public interface ServedReplica {
     CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos);
 
     CompletableFuture<EventPosition> feedEnd();
+
+    List<ConsumerReport> consumers();
 
     /** Removes a named consumer on the leader, and returns its name. */
     CompletableFuture<String> removeConsumer(String name);

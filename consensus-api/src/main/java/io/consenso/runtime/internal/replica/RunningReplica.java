@@ -39,6 +39,7 @@ import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.ConsumerReport;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
@@ -164,6 +165,11 @@ public final class RunningReplica implements ServedReplica {
             Surroundings.runOnPlatformThread(
                     context.host(), () -> apply.features().consumers().add(name, handler));
         }
+    }
+
+    @Override
+    public List<ConsumerReport> consumers() {
+        return apply.features().consumers().positions().reports();
     }
 
     @Override
