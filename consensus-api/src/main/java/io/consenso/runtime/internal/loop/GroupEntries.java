@@ -135,6 +135,13 @@ final class GroupEntries implements Duty {
         }
     }
 
+    /** Appends removals of consumers while commands are refused for lack of space. They free the events that are held. */
+    void proposeRemovals(Engine<?> engine) {
+        if (consumers.isDue() && !ordering.isHeld()) {
+            consumers.takeRemovals().forEach(changes -> ordering.proposeConsumers(engine, changes));
+        }
+    }
+
     private boolean isTickDue() {
         return apply.features().isTimerDue() || ordering.owesLeaseStamp();
     }
