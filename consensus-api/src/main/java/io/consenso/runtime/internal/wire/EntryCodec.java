@@ -101,6 +101,13 @@ public final class EntryCodec {
         return encode(header(lease).setSeed(seed).setStyle(style).addAllConsumers(changes), List.of(), seal);
     }
 
+    /** Returns how many bytes of a payload are changes of named consumers. */
+    public static int consumerBytes(Bytes payload) throws MalformedFrameException {
+        return consumerChanges(payload).stream()
+                .mapToInt(change -> 2 + change.getSerializedSize())
+                .sum();
+    }
+
     /** Returns the changes of named consumers in a payload. */
     public static List<ConsumerChange> consumerChanges(Bytes payload) throws MalformedFrameException {
         return Headers.parse(payload, EntryHeader.parser()).header().getConsumersList();
