@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that the library keeps beside the tables of a state. A state offers them as a feature. They are part of each
+ * The rows that the library keeps beside the tables of a state. They come through {@link RowOffers}. They are part of each
  * captured directory, but of no stream, and no migration touches them. Keys sort as unsigned bytes.
  *
  * <p>Call the methods on the apply lane while the state is open, unless they say otherwise. Write only between the calls of

@@ -132,6 +132,10 @@ final class Applier {
         consumers.restore(header);
         outcomes.restore(
                 index, header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty(), version);
+    }
+
+    /** Restores the timers and events. Call it after {@link #restore}, when the files of the state are open. */
+    void restoreEffects(SnapshotHeader header, long index) {
         if (effects != null) {
             effects.restore(header, index);
         } else if (header.getTimersCount() > 0) {

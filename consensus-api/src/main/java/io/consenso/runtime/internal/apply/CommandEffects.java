@@ -221,6 +221,7 @@ final class CommandEffects implements Effects {
     }
 
     void restore(SnapshotHeader header, long snapshotIndex) {
+        rows = EffectsDisk.at(version, state).orElse(null);
         timers.restore(header, rows);
         feed.restore(header, snapshotIndex, rows);
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Decides whether timers and events are in the files of a state. That depends only on the state machine and the version
- * of the group, so all members move them in the same entry.
+ * of the group, so all members move them in the same entry. The files must be open.
  */
 final class EffectsDisk {
     private EffectsDisk() {}
@@ -38,7 +38,8 @@ final class EffectsDisk {
         if (hasAny && at(group, state).isEmpty()) {
             throw new IllegalArgumentException("the snapshot at " + index + " has timers or events on disk, which this"
                     + " state machine would lose; it must be a RocksStateMachine whose directoriesFrom() is at most "
-                    + group.application() + ", and a state that wraps it must forward feature() for every type");
+                    + group.application() + ", and a state that wraps it must offer its EffectSource, and"
+                    + " let it open the live directory itself");
         }
     }
 }

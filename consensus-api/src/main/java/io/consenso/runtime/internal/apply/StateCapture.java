@@ -368,6 +368,7 @@ public final class StateCapture {
             live.get().openEmpty();
         }
         applier.restore(header, snapshot.meta().index());
+        applier.restoreEffects(header, snapshot.meta().index());
         SnapshotCodec.readState(header, machine, in, count -> store.read(snapshot, snapshot.length() - count, count));
     }
 
@@ -375,7 +376,6 @@ public final class StateCapture {
         long index = snapshot.meta().index();
         LiveDirectory directory = live.orElseThrow(() -> new IllegalArgumentException(
                 "the snapshot at " + index + " is a directory, but the state machine is no DiskState"));
-        EffectsDisk.requireKept(header, index, machine);
         directory.restore(snapshot, () -> {
             if (header.getVersion().getApplication() > applier.version().application()) {
                 // As with a stream, versionRaised() may use the state, and the snapshot replaces what it changes.
@@ -383,6 +383,8 @@ public final class StateCapture {
             }
             applier.restore(header, index);
         });
+        EffectsDisk.requireKept(header, index, machine);
+        applier.restoreEffects(header, index);
     }
 
     /** Returns whether the state is in files that are damaged, so that a snapshot must replace it. */

@@ -14,6 +14,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
 import io.consenso.internal.disk.ReservedRows;
+import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.spi.Surroundings;
 import java.io.IOError;
@@ -38,7 +39,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<EffectSource> source;
     private final Optional<MigratingState> migrating;
     private final Optional<MetricSource> metrics;
-    private final Optional<ReservedRows> reserved;
+    private volatile Optional<ReservedRows> reserved = Optional.empty();
     private long changes;
 
     private SurroundedState(S state) {
@@ -48,14 +49,13 @@ abstract class SurroundedState<S extends ReplicatedState> {
         source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
         migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
         metrics = find(MetricSource.class);
-        reserved = find(ReservedRows.class);
     }
 
     private <T> Optional<T> find(Class<T> type) {
         return surroundings.call(() -> state.feature(type));
     }
 
-    /** The state is asked only once, so its features do not change. */
+    /** The state is asked only once, so its features do not change. The {@link ReservedRows} are those of its open files. */
     public <T> Optional<T> feature(Class<T> type) {
         return Stream.of(disk, views, source, migrating, metrics, reserved)
                 .<Object>flatMap(Optional::stream)
@@ -141,7 +141,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
         @Override
         public void open(Path live) throws IOException {
-            surroundings.runKeepingInterrupt(() -> files.open(live));
+            reserved = RowOffers.during(live, () -> surroundings.runKeepingInterrupt(() -> files.open(live)));
         }
 
         @Override

@@ -51,7 +51,6 @@ final class DiskTimers implements TimerStore {
     private record Change(
             @Nullable TimerKey stored, @Nullable Timer timer, long bytes) {}
 
-    /** Reads nothing yet, because the files of a snapshot open after its header is restored. */
     DiskTimers(ReservedRows rows, StoredDiskTimers stored) {
         this.rows = rows;
         count = stored.getCount();

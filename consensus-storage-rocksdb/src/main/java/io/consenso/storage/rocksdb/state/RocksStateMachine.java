@@ -13,7 +13,7 @@ import io.consenso.MigratingState;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
-import io.consenso.internal.disk.ReservedRows;
+import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
 import java.io.BufferedInputStream;
 import java.io.IOError;
@@ -42,7 +42,7 @@ import org.rocksdb.DBOptions;
  * commands enter the digest that the replicas compare.
  *
  * <p>Timers and events are in the same database, once the group has version 4 of the library and its snapshots are
- * directories. A state that wraps this one must forward {@link #feature} for every type, or they stay in the heap.
+ * directories. They stay in the heap if a state that wraps this one opens it in another directory than its own.
  *
  * <p>An error of RocksDB is thrown as {@link IOError}. It halts this replica, even if the subclass catches it.
  *
@@ -293,9 +293,6 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
                 return (open == null ? DatabaseMetrics.CLOSED : open.metrics()).read(metric);
             };
             return Optional.of(type.cast(metrics));
-        } else if (type == ReservedRows.class) {
-            return Optional.of(type.cast(
-                    new ReservedFamilies(() -> Optional.ofNullable(database), this::batch, () -> takeView(lastIndex))));
         } else if (type != MigratingState.class) {
             return super.feature(type);
         }
@@ -400,6 +397,9 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         database = opened;
         batch = writes;
         lastIndex = 0;
+        RowOffers.offer(
+                live,
+                new ReservedFamilies(() -> Optional.ofNullable(database), this::batch, () -> takeView(lastIndex)));
     }
 
     @Override

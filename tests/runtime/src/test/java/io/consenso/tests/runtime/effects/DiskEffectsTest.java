@@ -8,18 +8,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
+import io.consenso.DiskState;
 import io.consenso.EffectSource;
 import io.consenso.EventPosition;
 import io.consenso.EventsLostException;
 import io.consenso.PeerId;
 import io.consenso.StateMachine;
+import io.consenso.ViewableState;
 import io.consenso.WaitingTimer;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.ReservedRows.Family;
+import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.Metric;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,21 +53,57 @@ class DiskEffectsTest extends RemindersTest {
             this.change = change;
         }
 
+        /** Returns a state that offers three features, each as an object of its own. */
+        static Wrapper earlier() {
+            List<Class<?>> known = List.of(DiskState.class, ViewableState.class, EffectSource.class);
+            return new Wrapper((type, feature) -> known.contains(type)
+                    ? proxy(type, (self, method, arguments) -> method.invoke(feature, arguments))
+                    : null);
+        }
+
+        private static <T> T proxy(Class<T> type, InvocationHandler calls) {
+            return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
+        }
+
         static Wrapper hiding(Class<?> hidden) {
             return new Wrapper((type, feature) -> type == hidden ? null : feature);
         }
 
+        /** Returns a state whose database is in a subdirectory. */
+        static Wrapper nesting() {
+            return new Wrapper((type, feature) -> type != DiskState.class
+                    ? feature
+                    : proxy(type, (self, method, arguments) -> {
+                        if (method.getName().matches("open|capture")) {
+                            arguments[0] =
+                                    Files.createDirectories((Path) arguments[0]).resolve("inner");
+                        }
+                        return method.invoke(feature, arguments);
+                    }));
+        }
+
         /** Returns a state that silently skips the writes to a family. */
         static Wrapper losing(Family family) {
-            return new Wrapper((type, feature) -> !(feature instanceof ReservedRows rows)
+            return new Wrapper((type, feature) -> type != DiskState.class
                     ? feature
-                    : Proxy.newProxyInstance(
-                            ReservedRows.class.getClassLoader(),
-                            new Class<?>[] {ReservedRows.class},
-                            (proxy, method, arguments) ->
-                                    method.getName().matches("put|append") && arguments[0] == family
-                                            ? null
-                                            : method.invoke(rows, arguments)));
+                    : proxy(type, (self, method, arguments) -> {
+                        if (!method.getName().equals("open")) {
+                            return method.invoke(feature, arguments);
+                        }
+                        Path live = (Path) arguments[0];
+                        ReservedRows rows = RowOffers.during(live, () -> ((DiskState) feature).open(live))
+                                .orElseThrow();
+                        RowOffers.offer(live, without(family, rows));
+                        return null;
+                    }));
+        }
+
+        private static ReservedRows without(Family family, ReservedRows rows) {
+            return proxy(
+                    ReservedRows.class,
+                    (self, method, arguments) -> method.getName().matches("put|append") && arguments[0] == family
+                            ? null
+                            : method.invoke(rows, arguments));
         }
 
         @Override
@@ -197,8 +239,8 @@ class DiskEffectsTest extends RemindersTest {
             PeerId only = start(1);
             execute(only, command);
             checkpoint(only);
-            for (StateMachine build : List.of(
-                    new Reminders.OnDisk(2), Wrapper.hiding(ReservedRows.class), Wrapper.hiding(EffectSource.class))) {
+            for (StateMachine build :
+                    List.of(new Reminders.OnDisk(2), Wrapper.nesting(), Wrapper.hiding(EffectSource.class))) {
                 machines = peer -> build;
                 node(only).kill();
                 cluster.restart(only);
@@ -209,8 +251,31 @@ class DiskEffectsTest extends RemindersTest {
     }
 
     @Test
-    void aWrapperThatHidesTheRowsKeepsTheHeapAndHasTheSameDigest() {
-        machines = peer -> peer.equals(cluster.peer(1)) ? Wrapper.hiding(ReservedRows.class) : new Reminders.OnDisk(1);
+    void aWrapperThatKnowsOnlyTheFeaturesOfAnEarlierReleaseJoinsMembersWithoutIt() {
+        machines = peer -> peer.equals(cluster.peer(1)) ? Wrapper.earlier() : new Reminders.OnDisk(1);
+        start(3);
+        PeerId wrapped = cluster.peer(1);
+        node(wrapped).kill();
+        execute(cluster.peer(2), "plan t 3 60000 0");
+        emit(cluster.peer(2), 100, 200);
+        others(wrapped).forEach(this::checkpoint);
+        cluster.restart(wrapped);
+        run(3_000);
+        assertThat(cluster.halted()).isEmpty();
+
+        machines = peer -> Wrapper.earlier();
+        restartAll();
+        run(60_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(subscribe(wrapped, EventPosition.FIRST).texts)
+                .isEqualTo(Stream.concat(numbers(100, 200).stream(), numbers(0, 3).stream())
+                        .toList());
+    }
+
+    @Test
+    void aWrapperWithItsOwnLayoutKeepsTheHeapAndHasTheSameDigest() {
+        machines = peer -> peer.equals(cluster.peer(1)) ? Wrapper.nesting() : new Reminders.OnDisk(1);
         PeerId leader = start(2);
         execute(leader, "plan t 20 3600000 0");
         execute(leader, "lease l 3600000");
