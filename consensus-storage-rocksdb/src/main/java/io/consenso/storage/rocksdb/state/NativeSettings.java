@@ -38,7 +38,7 @@ final class NativeSettings implements AutoCloseable {
     private final SharedMemory memory;
     private final SharedMemory.Natives shared;
     private final SharedFiles files;
-    private final BlockBasedTableConfig blocks;
+    private final BloomFilter filter;
     private final PlainTables plainTables = new PlainTables();
     private int fileLimit;
     private boolean limitsOwnMemtables;
@@ -51,10 +51,15 @@ final class NativeSettings implements AutoCloseable {
         files = budget.files();
         memory = overridesMemoryBytes(machine) ? ownMemory(machine.memoryBytes()) : budget.memory();
         shared = memory.acquire();
+        filter = keep(new BloomFilter(10));
+    }
+
+    /** Returns a new object for each family, because the application may change the one of its table. */
+    private BlockBasedTableConfig blocks() {
         // Indexes and filters grow with the state. In parts and in the cache, they take bounded memory.
-        blocks = TableFormat.portable()
+        return TableFormat.portable()
                 .setBlockCache(shared.cache())
-                .setFilterPolicy(keep(new BloomFilter(10)))
+                .setFilterPolicy(filter)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setCacheIndexAndFilterBlocks(true)
@@ -178,7 +183,7 @@ final class NativeSettings implements AutoCloseable {
                 .setTargetFileSizeBase(32 * MIB)
                 .setMaxCompactionBytes(11 * 32 * MIB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(blocks);
+                .setTableFormatConfig(blocks());
         if (table != null) {
             TuningCheck.tuneTable(machine, table, options);
             plainTables.note(table, options);

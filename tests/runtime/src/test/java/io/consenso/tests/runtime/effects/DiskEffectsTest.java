@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
+import io.consenso.CommandContext;
 import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
@@ -20,6 +22,9 @@ import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.ReservedRows.Family;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.Metric;
+import io.consenso.storage.rocksdb.state.RocksStateMachine;
+import io.consenso.storage.rocksdb.state.Table;
+import io.consenso.storage.rocksdb.state.Tables;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -35,6 +40,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.IndexType;
 
 /** Tests timers and events in the database of a state in RocksDB. */
 @Tag("process")
@@ -129,6 +137,26 @@ class DiskEffectsTest extends RemindersTest {
         @Override
         public void restore(InputStream in) throws IOException {
             inner.restore(in);
+        }
+    }
+
+    /** Changes the format that it is given into one that works only with a prefix. */
+    private static final class HashIndexed extends RocksStateMachine<String, Bytes, String, String> {
+        HashIndexed() {
+            super(Reminders.SCHEMA, Table.of("users", Codec.LONG, Codec.UTF8));
+        }
+
+        @Override
+        protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+            var format = (BlockBasedTableConfig) options.tableFormatConfig();
+            options.useFixedLengthPrefixExtractor(Long.BYTES)
+                    .setTableFormatConfig(format.setPartitionFilters(false).setIndexType(IndexType.kHashSearch));
+        }
+
+        @Override
+        protected String apply(String command, Tables tables, CommandContext<String, String> context) {
+            context.schedule(command, Long.MAX_VALUE, command);
+            return "";
         }
     }
 
@@ -283,6 +311,18 @@ class DiskEffectsTest extends RemindersTest {
 
         assertThat(Set.copyOf(check())).hasSize(1);
         assertThat(subscribe(cluster.peer(1), EventPosition.FIRST).failure).isInstanceOf(EventsLostException.class);
+    }
+
+    @Test
+    void theOptionsOfATableDoNotReachTheirRows() {
+        machines = peer -> new HashIndexed();
+        PeerId only = start(1);
+
+        execute(only, "later");
+        checkpoint(only);
+        restartAll();
+
+        assertThat(timers(only, "")).hasSize(1);
     }
 
     @Test
