@@ -55,7 +55,7 @@ final class NativeSettings implements AutoCloseable {
     }
 
     /** Returns a new object for each family, because the application may change the one of its table. */
-    private BlockBasedTableConfig blocks() {
+    private BlockBasedTableConfig blocks(String family) {
         // Indexes and filters grow with the state. In parts and in the cache, they take bounded memory.
         return TableFormat.portable()
                 .setBlockCache(shared.cache())
@@ -65,7 +65,7 @@ final class NativeSettings implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinTopLevelIndexAndFilter(true)
-                .setBlockSize(8 << 10);
+                .setBlockSize(blockBytes(family));
     }
 
     private static boolean overridesMemoryBytes(RocksStateMachine<?, ?, ?, ?> machine) {
@@ -183,7 +183,7 @@ final class NativeSettings implements AutoCloseable {
                 .setTargetFileSizeBase(32 * MIB)
                 .setMaxCompactionBytes(11 * 32 * MIB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(blocks());
+                .setTableFormatConfig(blocks(name));
         if (table != null) {
             TuningCheck.tuneTable(machine, table, options);
             plainTables.note(table, options);
@@ -191,6 +191,11 @@ final class NativeSettings implements AutoCloseable {
         // Scans merge stored rows with pending writes, in this order.
         options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
         return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
+    }
+
+    /** Each change of a timer reads one small row by its name, and must unpack the whole block if that is not cached. */
+    private static long blockBytes(String family) {
+        return family.equals(ReservedFamilies.TIMER_NAMES) ? 2 << 10 : 8 << 10;
     }
 
     /** Rows arrive sorted, so the memtable should search from the previous one. This option has no setter. */

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the rows of the library in column families whose names no table, index or shadow can have. */
 final class ReservedFamilies implements ReservedRows {
+    static final String TIMER_NAMES = "$timer-names";
+
     private final Supplier<Optional<StateDatabase>> database;
     private final Supplier<IndexedBatch> batch;
     private final Supplier<SnapshotView> views;
@@ -29,7 +31,7 @@ final class ReservedFamilies implements ReservedRows {
     private static String nameOf(Family family) {
         return switch (family) {
             case TIMERS -> "$timers";
-            case TIMER_NAMES -> "$timer-names";
+            case TIMER_NAMES -> TIMER_NAMES;
             case EVENTS -> "$events";
         };
     }
