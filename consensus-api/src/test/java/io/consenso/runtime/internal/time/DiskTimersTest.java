@@ -3,8 +3,11 @@
 package io.consenso.runtime.internal.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.Effects;
 import io.consenso.internal.disk.MemoryRows;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredDiskTimers;
@@ -49,6 +52,28 @@ class DiskTimersTest {
                 assertThat(page(disk, prefix, after)).isEqualTo(page(heap, prefix, after));
             }
         }
+    }
+
+    /** A cancelled timer counts with its name, so timers without commands are the worst case. */
+    @Test
+    void oneCallCanReplaceAsManyTimersAsTheHeapHolds() {
+        int count = Effects.TIMER_BYTES_MAX / Effects.BYTES_MAX;
+        String padding = "x".repeat(Effects.BYTES_MAX - TimerStore.OVERHEAD_BYTES - 3);
+        for (int first = 100; first <= 200; first += 100) {
+            for (int i = first; i < first + count; i++) {
+                String former = (i - 100) + padding;
+                Timer timer = new Timer(i + padding, Timer.Kind.LOG_TIME, 0, nextNumber++, 0, Bytes.EMPTY);
+                both(store -> {
+                    store.remove(former);
+                    store.requireRoom(timer);
+                    store.put(timer);
+                });
+            }
+            Timer more = new Timer("", Timer.Kind.LOG_TIME, 0, nextNumber, 0, Bytes.EMPTY);
+            assertThatThrownBy(() -> heap.requireRoom(more)).isInstanceOf(ConsensusException.Rejected.class);
+            both(TimerStore::commit);
+        }
+        assertThat(disk.count()).isEqualTo(count);
     }
 
     private void call() {

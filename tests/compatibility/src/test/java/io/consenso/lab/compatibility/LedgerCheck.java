@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +71,16 @@ final class LedgerCheck {
         for (String group : lines.keySet()) {
             checkState(nodes, group);
             checkSessions(nodes, group);
+            boolean isOnDisk = group.equals(DiskLedger.GROUP);
+            Waiting.until(
+                    "the group " + group + " has version 4 of the library",
+                    () -> !isOnDisk
+                            || nodes.replica("a", group).status().version().library() >= 4);
             for (String id : nodes.membersWithState()) {
                 write(nodes.replica(id, group), group);
+            }
+            if (isOnDisk) {
+                checkTimersHaveMoved(nodes, group);
             }
             checkTimers(nodes.replica("a", group), group);
         }
@@ -179,6 +188,22 @@ final class LedgerCheck {
         assertThat(events).as("the events of group %s on %s", group, id).isEqualTo(lines.get(group));
     }
 
+    private void checkTimersHaveMoved(SampleNodes nodes, String group) throws Exception {
+        assertThat(takeSnapshot(nodes, group).getDiskTimers().getCount())
+                .as("the timers on disk")
+                .isPositive()
+                .isEqualTo(Collections.frequency(
+                        expected.below("timer/" + group + "/").values(), "true"));
+    }
+
+    private static SnapshotHeader takeSnapshot(SampleNodes nodes, String group) throws Exception {
+        Waiting.get(nodes.replica("a", group).checkpoint());
+        SnapshotStore snapshots = nodes.storage("a").snapshots(group);
+        try (InputStream in = snapshots.open(snapshots.latest().orElseThrow())) {
+            return SnapshotHeader.parseDelimitedFrom(in);
+        }
+    }
+
     private void checkTimers(Replica replica, String group) throws Exception {
         for (Map.Entry<String, String> timer :
                 expected.below("timer/" + group + "/").entrySet()) {
@@ -191,14 +216,10 @@ final class LedgerCheck {
 
     /** The owners of the old sessions are gone, so only a new snapshot shows the replies that they would get. */
     private void checkSessions(SampleNodes nodes, String group) throws Exception {
-        Waiting.get(nodes.replica("a", group).checkpoint());
-        SnapshotStore snapshots = nodes.storage("a").snapshots(group);
         Map<String, String> lastReplies = new TreeMap<>();
-        try (InputStream in = snapshots.open(snapshots.latest().orElseThrow())) {
-            for (SessionState session : SnapshotHeader.parseDelimitedFrom(in).getSessionsList()) {
-                session.getRepliesList()
-                        .forEach(reply -> lastReplies.put(Long.toString(session.getId()), reply.toStringUtf8()));
-            }
+        for (SessionState session : takeSnapshot(nodes, group).getSessionsList()) {
+            session.getRepliesList()
+                    .forEach(reply -> lastReplies.put(Long.toString(session.getId()), reply.toStringUtf8()));
         }
         assertThat(lastReplies)
                 .as("the last reply of each session of group %s", group)
