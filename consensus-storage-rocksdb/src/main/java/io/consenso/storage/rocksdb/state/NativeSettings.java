@@ -38,7 +38,7 @@ final class NativeSettings implements AutoCloseable {
     private final SharedMemory memory;
     private final SharedMemory.Natives shared;
     private final SharedFiles files;
-    private final BlockBasedTableConfig blocks;
+    private final BloomFilter filter;
     private final PlainTables plainTables = new PlainTables();
     private int fileLimit;
     private boolean limitsOwnMemtables;
@@ -51,16 +51,21 @@ final class NativeSettings implements AutoCloseable {
         files = budget.files();
         memory = overridesMemoryBytes(machine) ? ownMemory(machine.memoryBytes()) : budget.memory();
         shared = memory.acquire();
+        filter = keep(new BloomFilter(10));
+    }
+
+    /** Returns a new object for each family, because the application may change the one of its table. */
+    private BlockBasedTableConfig blocks(String family) {
         // Indexes and filters grow with the state. In parts and in the cache, they take bounded memory.
-        blocks = TableFormat.portable()
+        return TableFormat.portable()
                 .setBlockCache(shared.cache())
-                .setFilterPolicy(keep(new BloomFilter(10)))
+                .setFilterPolicy(filter)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinTopLevelIndexAndFilter(true)
-                .setBlockSize(8 << 10);
+                .setBlockSize(blockBytes(family));
     }
 
     private static boolean overridesMemoryBytes(RocksStateMachine<?, ?, ?, ?> machine) {
@@ -178,7 +183,7 @@ final class NativeSettings implements AutoCloseable {
                 .setTargetFileSizeBase(32 * MIB)
                 .setMaxCompactionBytes(11 * 32 * MIB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setTableFormatConfig(blocks);
+                .setTableFormatConfig(blocks(name));
         if (table != null) {
             TuningCheck.tuneTable(machine, table, options);
             plainTables.note(table, options);
@@ -186,6 +191,11 @@ final class NativeSettings implements AutoCloseable {
         // Scans merge stored rows with pending writes, in this order.
         options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
         return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
+    }
+
+    /** Each change of a timer reads one small row by its name, and must unpack the whole block if that is not cached. */
+    private static long blockBytes(String family) {
+        return family.equals(ReservedFamilies.TIMER_NAMES) ? 2 << 10 : 8 << 10;
     }
 
     /** Rows arrive sorted, so the memtable should search from the previous one. This option has no setter. */
