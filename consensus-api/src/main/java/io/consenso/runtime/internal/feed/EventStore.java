@@ -205,7 +205,7 @@ final class EventStore {
         return stored;
     }
 
-    /** @param rows given if the feed is on disk. They cannot be used yet, so the heap shrinks only in {@link #moveTo} */
+    /** @param rows given if the feed is on disk. The heap then shrinks only in {@link #moveTo} */
     void restore(SnapshotHeader header, long index, @Nullable ReservedRows rows) {
         dropOverflow();
         synchronized (this) {
