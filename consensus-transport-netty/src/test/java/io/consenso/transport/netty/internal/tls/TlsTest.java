@@ -99,12 +99,19 @@ class TlsTest {
     }
 
     private void assertExchange(PeerId from, PeerId to) {
-        Await.sure("connected", () -> cluster.get(from).isConnected(to));
-        Recorder recorder = new Recorder();
+        Recorder receiver = new Recorder();
+        Recorder sender = new Recorder();
         Bytes large = Bytes.wrap(new byte[3 << 20]);
-        cluster.get(to).subscribe("from " + from, recorder);
-        cluster.get(from).send("from " + from, to, Frame.of(large));
-        recorder.awaitFrame(large);
+        cluster.get(to).subscribe("from " + from, receiver);
+        cluster.get(from).subscribe("from " + from, sender);
+        // If both sides dial, the preferred connection replaces the other one, whose frames are lost.
+        for (int connections = 0; connections < 2 && receiver.frames.isEmpty(); connections++) {
+            Await.sure("connected", () -> cluster.get(from).isConnected(to));
+            sender.disconnects.clear();
+            cluster.get(from).send("from " + from, to, Frame.of(large));
+            Await.sure("arrives", () -> !receiver.frames.isEmpty() || sender.disconnects.contains(to));
+        }
+        receiver.awaitFrame(large);
     }
 
     @Test
