@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,8 +10,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -80,11 +81,18 @@ public final class Bytes {
 
     /** Returns the concatenation of the parts as a copy. */
     public static Bytes concat(Iterable<Bytes> parts) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        // An iterable may allow only one pass.
+        List<Bytes> all = new ArrayList<>();
+        int length = 0;
         for (Bytes part : parts) {
-            out.write(part.array, part.offset, part.length);
+            all.add(part);
+            length = Math.addExact(length, part.length);
         }
-        return wrap(out.toByteArray());
+        ByteBuffer joined = ByteBuffer.allocate(length);
+        for (Bytes part : all) {
+            part.copyTo(joined);
+        }
+        return wrap(joined.array());
     }
 
     /** Returns the number of bytes. */

@@ -327,7 +327,8 @@ public final class Feed {
         }
         FeedPage page =
                 page(request, parts.stream().map(OlderEvents.Part::events).toList(), published());
-        if (parts.get(0).events().length() > 2L * request.bytesMax()) {
+        if (parts.get(0).events().length()
+                > 2L * Math.max(request.bytesMax(), page.events().length())) {
             // A slice would keep the whole part in memory, once for each reader.
             page = new FeedPage(Bytes.wrap(page.events().toArray()), page.next());
         }
@@ -364,7 +365,9 @@ public final class Feed {
                 }
                 end = reader.end();
             }
-            parts.add(segment.slice(start, end));
+            if (start < end) {
+                parts.add(segment.slice(start, end));
+            }
             if (end < segment.length()) {
                 break;
             }
