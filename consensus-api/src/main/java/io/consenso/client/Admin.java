@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
-import com.google.protobuf.ByteString;
+import io.consenso.Bytes;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.GroupAdmin;
@@ -120,11 +120,7 @@ public final class Admin implements GroupAdmin {
     }
 
     private CompletableFuture<Membership> change(ClientRequest.Builder request) {
-        return client.call(
-                request,
-                Detour.TO_LEADER,
-                timeout,
-                answer -> MembershipCodec.decode(answer.reply().getValue()));
+        return client.call(request, Detour.TO_LEADER, timeout, answer -> MembershipCodec.decode(answer.value()));
     }
 
     @Override
@@ -250,7 +246,7 @@ public final class Admin implements GroupAdmin {
                     answer -> answer);
             continueWith(chunk, done, answer -> {
                 adaptTo(client.nanoTime() - start);
-                write(answer.reply().getChunk(), answer.reply().getValue());
+                write(answer.reply().getChunk(), answer.value());
             });
         }
 
@@ -264,13 +260,13 @@ public final class Admin implements GroupAdmin {
             }
         }
 
-        private void write(SnapshotChunk chunk, ByteString data) throws IOException {
+        private void write(SnapshotChunk chunk, Bytes data) throws IOException {
             if (chunk.getGone()) {
                 throw new IOException(source + " has replaced the snapshot during the backup; try again");
             }
             Backup snapshot = new Backup(chunk.getIndex(), chunk.getLength(), chunk.getChecksum());
-            writer.write(snapshot, data.asReadOnlyByteBuffer());
-            request.setOffset(request.getOffset() + data.size());
+            writer.write(snapshot, data.asByteBuffer());
+            request.setOffset(request.getOffset() + data.length());
             // The last request is for no data. It tells the member that the snapshot may be replaced.
             if (!data.isEmpty()) {
                 next();

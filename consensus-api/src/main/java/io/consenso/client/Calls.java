@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
+import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
@@ -43,8 +44,8 @@ final class Calls {
         Optional<PeerId> in(Routes routes);
     }
 
-    /** A reply and the member that has sent it. */
-    record Answer(PeerId member, ClientReply reply) {}
+    /** A reply, its value, and the member that has sent it. */
+    record Answer(PeerId member, ClientReply reply, Bytes value) {}
 
     private static final class Call {
         private final ClientRequest.Builder request;
@@ -236,7 +237,7 @@ final class Calls {
         }
     }
 
-    void receive(PeerId from, ClientReply reply, long nowNanos) {
+    void receive(PeerId from, ClientReply reply, Bytes value, long nowNanos) {
         Call call = open.get(reply.getId());
         if (call == null) {
             if (reply.hasLocation()) {
@@ -257,7 +258,7 @@ final class Calls {
         } else if (reply.hasFailure()) {
             call.future.completeExceptionally(exception(reply.getFailure(), call));
         } else {
-            call.future.complete(new Answer(member, reply));
+            call.future.complete(new Answer(member, reply, value));
             if (call.mayHaveChanged()) {
                 // It may not lead any more.
                 routes.forget(from);

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
@@ -23,10 +22,11 @@ import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.remote.GroupDirectory;
 import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.internal.wire.ReplyFrame;
 import io.consenso.runtime.proto.ClientQuery;
-import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.spi.Host;
+import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.ProtobufVersion;
 import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
@@ -210,17 +210,18 @@ public final class Client implements GroupCalls, AutoCloseable {
                 ClientRequest.newBuilder().setQuery(request),
                 Routes::any,
                 mode.timeout().orElse(options.requestTimeout()),
-                answer -> valueOf(answer.reply(), mode));
+                answer -> valueOf(answer, mode));
     }
 
-    private static Bytes valueOf(ClientReply reply, ReadMode mode) {
+    private static Bytes valueOf(Calls.Answer answer, ReadMode mode) {
         // An older build ignores the history of a position. Its group has no id.
-        if (!reply.hasIdentity()
+        if (!answer.reply().hasIdentity()
                 && mode.history().filter(named -> named.groupId() != 0).isPresent()) {
             throw new ConsensusException.Rejected(
                     "the position is of another group than this replica, whose build is older");
         }
-        return Bytes.wrap(reply.getValue().toByteArray());
+        // A transport may keep many frames in one array.
+        return Bytes.wrap(answer.value().toArray());
     }
 
     /**
@@ -369,14 +370,15 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     private void receive(PeerId from, Bytes frame) {
         try {
-            routes.admit(from, ClientReply.parseFrom(frame.asByteBuffer())).ifPresent(reply -> {
+            ReplyFrame parsed = ReplyFrame.parse(frame);
+            routes.admit(from, parsed.reply()).ifPresent(reply -> {
                 commands.receive(from, reply, host.nanoTime());
-                calls.receive(from, reply, host.nanoTime());
+                calls.receive(from, reply, parsed.value(), host.nanoTime());
                 if (reply.hasLocation()) {
                     routes.located(from, reply.getLocation(), host.nanoTime());
                 }
             });
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+        } catch (MalformedFrameException | IllegalArgumentException e) {
             if (Long.bitCount(++invalidFrames) == 1) {
                 LOG.warn(
                         "client of {}: dropped an invalid frame from {}, number {}; logged whenever that doubles: {}",

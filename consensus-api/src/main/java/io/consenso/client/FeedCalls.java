@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
-import io.consenso.Bytes;
 import io.consenso.EventPosition;
 import io.consenso.EventsLostException;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.feed.Subscriptions;
-import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.FeedReply;
 import io.consenso.runtime.proto.FeedRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,25 +19,23 @@ record FeedCalls(Client client, Duration timeout) implements Subscriptions.Sourc
     @Override
     public CompletableFuture<FeedPage> read(EventPosition from) {
         int waitMillis = (int) Math.min(Integer.MAX_VALUE, Client.nanosOf(timeout) / 2_000_000);
-        return call(FeedRequest.newBuilder().setFrom(Place.encode(from)).setWaitMillis(waitMillis), reply -> {
-            EventPosition next = Place.decode(reply.getFeed().getNext());
-            if (reply.getFeed().getLost()) {
+        return call(FeedRequest.newBuilder().setFrom(Place.encode(from)).setWaitMillis(waitMillis), answer -> {
+            FeedReply reply = answer.reply().getFeed();
+            EventPosition next = Place.decode(reply.getNext());
+            if (reply.getLost()) {
                 throw new EventsLostException(from, next);
             }
-            return new FeedPage(Bytes.wrap(reply.getValue().toByteArray()), next);
+            return new FeedPage(answer.value(), next);
         });
     }
 
     CompletableFuture<EventPosition> end() {
         return call(
-                FeedRequest.newBuilder(), reply -> Place.decode(reply.getFeed().getNext()));
+                FeedRequest.newBuilder(),
+                answer -> Place.decode(answer.reply().getFeed().getNext()));
     }
 
-    private <T> CompletableFuture<T> call(FeedRequest.Builder request, Function<ClientReply, T> decode) {
-        return client.call(
-                ClientRequest.newBuilder().setFeed(request),
-                Routes::any,
-                timeout,
-                answer -> decode.apply(answer.reply()));
+    private <T> CompletableFuture<T> call(FeedRequest.Builder request, Function<Calls.Answer, T> decode) {
+        return client.call(ClientRequest.newBuilder().setFeed(request), Routes::any, timeout, decode);
     }
 }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.remote;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
@@ -175,7 +174,8 @@ public final class ClientServer implements Transport.Receiver {
                         from,
                         request,
                         frameBytes,
-                        () -> execute(from, frame).exceptionally(failure -> AdminCalls.failure(failure, request)));
+                        () -> execute(from, frame)
+                                .exceptionally(failure -> new CallAnswer(AdminCalls.failure(failure, request))));
         }
     }
 
@@ -287,13 +287,15 @@ public final class ClientServer implements Transport.Receiver {
                 sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
     }
 
-    private CompletableFuture<ClientReply.Builder> execute(PeerId client, ClientFrame frame) {
+    private CompletableFuture<CallAnswer> execute(PeerId client, ClientFrame frame) {
         ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
                 case QUERY -> query(client, frame).thenApply(value -> answer(client, value));
                 case FEED -> feed.read(request.getFeed(), value -> answer(client, value));
-                case STATUS -> request.hasForwardTo() ? members.forward(request) : admin.execute(request);
+                case STATUS ->
+                    (request.hasForwardTo() ? members.forward(request) : admin.execute(request))
+                            .thenApply(CallAnswer::new);
                 default -> administer(client, request);
             };
         } catch (RuntimeException e) {
@@ -314,15 +316,17 @@ public final class ClientServer implements Transport.Receiver {
         return answer.whenComplete((value, failure) -> timedQueries.remove(answer));
     }
 
-    private CompletableFuture<ClientReply.Builder> administer(PeerId client, ClientRequest request) {
+    private CompletableFuture<CallAnswer> administer(PeerId client, ClientRequest request) {
         if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
         } else if (request.hasForwardTo()) {
-            return members.forward(request);
+            return members.forward(request).thenApply(CallAnswer::new);
         } else if (RemoteCalls.needsLeader(request) && !leads()) {
-            return CompletableFuture.completedFuture(location());
+            return CompletableFuture.completedFuture(new CallAnswer(location()));
         }
-        return request.hasReadSnapshot() ? read(client, request.getReadSnapshot()) : admin.execute(request);
+        return request.hasReadSnapshot()
+                ? read(client, request.getReadSnapshot())
+                : admin.execute(request).thenApply(CallAnswer::new);
     }
 
     private static ReadMode mode(ClientQuery query) {
@@ -338,33 +342,33 @@ public final class ClientServer implements Transport.Receiver {
         };
     }
 
-    private CompletableFuture<ClientReply.Builder> read(PeerId client, SnapshotRequest request) {
+    private CompletableFuture<CallAnswer> read(PeerId client, SnapshotRequest request) {
         if (request.getOffset() < 0 || request.getBytesMax() < 0) {
             throw new IllegalArgumentException("the offset or the length is negative");
         }
-        CompletableFuture<ClientReply.Builder> part = new CompletableFuture<>();
+        CompletableFuture<CallAnswer> part = new CompletableFuture<>();
         snapshots.onRequest(
                 client,
                 request,
                 (chunk, data) -> part.complete(
                         room.hasRoom(client, data.length())
-                                ? value(data).setChunk(chunk)
-                                : RemoteCalls.refusal(false)));
+                                ? withValue(ClientReply.newBuilder().setChunk(chunk), data)
+                                : new CallAnswer(RemoteCalls.refusal(false))));
         return part;
     }
 
     /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
-    private ClientReply.Builder answer(PeerId client, Bytes value) {
+    private CallAnswer answer(PeerId client, Bytes value) {
         if (sessions.fitsFrame(value)) {
             room.requireForAnswer(client, value.length());
         }
-        return value(value);
+        return withValue(ClientReply.newBuilder(), value);
     }
 
-    private ClientReply.Builder value(Bytes value) {
+    private CallAnswer withValue(ClientReply.Builder reply, Bytes value) {
         if (!sessions.fitsFrame(value)) {
             throw new ConsensusException.TooLarge("the answer has " + value.length() + " bytes, more than a frame");
         }
-        return ClientReply.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(value.asByteBuffer()));
+        return new CallAnswer(reply, value);
     }
 }

@@ -97,13 +97,9 @@ final class RemoteCalls {
     /**
      * Executes a request, unless it repeats one that is in progress or a recent change, or there is no room for it.
      *
-     * @param execute returns a future that does not fail
+     * @param execute returns a future that does not fail. The answer to a change has no value beside its reply
      */
-    void call(
-            PeerId client,
-            ClientRequest request,
-            int frameBytes,
-            Supplier<CompletableFuture<ClientReply.Builder>> execute) {
+    void call(PeerId client, ClientRequest request, int frameBytes, Supplier<CompletableFuture<CallAnswer>> execute) {
         Id id = new Id(client, request.getId());
         Call call = new Call(new CompletableFuture<>(), new CompletableFuture<>());
         Call earlier = calls.putIfAbsent(id, call);
@@ -113,7 +109,7 @@ final class RemoteCalls {
             }
         } else if (admit(id, call, request, frameBytes)) {
             boolean isKept = isChange(request) && context.transport().mayAdminister(client);
-            var unused = execute.get().thenAccept(reply -> finish(id, call, reply.setId(id.number()), isKept));
+            var unused = execute.get().thenAccept(answer -> finish(id, call, answer, isKept));
         }
     }
 
@@ -151,10 +147,11 @@ final class RemoteCalls {
         return false;
     }
 
-    private void finish(Id id, Call call, ClientReply.Builder reply, boolean isKept) {
+    private void finish(Id id, Call call, CallAnswer answer, boolean isKept) {
+        ClientReply.Builder reply = answer.reply().setId(id.number());
         call.ended().complete(true);
         try {
-            sessions.send(id.client(), reply);
+            sessions.send(id.client(), reply, answer.value());
         } finally {
             if (isKept) {
                 call.reply().complete(reply.build());

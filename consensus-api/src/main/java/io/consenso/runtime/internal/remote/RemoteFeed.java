@@ -26,10 +26,11 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
     /** A request of a disconnected client counts against the limit at most this long. */
     private static final long WAIT_MILLIS_MAX = 5_000;
 
-    /** @param withValue returns a reply with these bytes, or throws if there is no room for them */
-    CompletableFuture<ClientReply.Builder> read(FeedRequest request, Function<Bytes, ClientReply.Builder> withValue) {
+    /** @param withValue returns an answer with these bytes, or throws if there is no room for them */
+    CompletableFuture<CallAnswer> read(FeedRequest request, Function<Bytes, CallAnswer> withValue) {
         if (!request.hasFrom()) {
-            return replica.feedEnd().thenApply(end -> ClientReply.newBuilder().setFeed(reply(end)));
+            return replica.feedEnd()
+                    .thenApply(end -> new CallAnswer(ClientReply.newBuilder().setFeed(reply(end))));
         }
         long waitMillis = Math.min(WAIT_MILLIS_MAX, Integer.toUnsignedLong(request.getWaitMillis()));
         long untilNanos = context.host().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
@@ -39,15 +40,16 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
         return replica.readFeed(Place.decode(request.getFrom()), bytesMax, untilNanos)
                 .handle((page, failure) -> {
                     if (failure instanceof EventsLostException lost) {
-                        return ClientReply.newBuilder()
-                                .setFeed(reply(lost.oldest()).setLost(true));
+                        return new CallAnswer(ClientReply.newBuilder()
+                                .setFeed(reply(lost.oldest()).setLost(true)));
                     } else if (failure != null) {
                         throw new CompletionException(failure);
                     } else if (page.events().isEmpty() && !replica.health().isReady()) {
                         // It may be cut off from the group. The client then looks for another replica.
-                        return RemoteCalls.refusal(false);
+                        return new CallAnswer(RemoteCalls.refusal(false));
                     }
-                    return withValue.apply(page.events()).setFeed(reply(page.next()));
+                    CallAnswer answer = withValue.apply(page.events());
+                    return new CallAnswer(answer.reply().setFeed(reply(page.next())), answer.value());
                 });
     }
 

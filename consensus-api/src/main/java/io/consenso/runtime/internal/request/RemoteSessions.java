@@ -10,13 +10,13 @@ import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.internal.wire.ReplyFrame;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientResult;
 import io.consenso.runtime.proto.ClientResults;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.OpenedSession;
-import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
 import java.util.List;
 import java.util.Map;
@@ -264,11 +264,12 @@ public final class RemoteSessions {
     }
 
     public void send(PeerId client, ClientReply.Builder reply) {
+        send(client, reply, Bytes.EMPTY);
+    }
+
+    public void send(PeerId client, ClientReply.Builder reply, Bytes value) {
         context.identity().get().map(IdentityCodec::encode).ifPresent(reply::setIdentity);
         context.transport()
-                .send(
-                        Transport.TO_CLIENT + context.group(),
-                        client,
-                        Frame.of(Bytes.wrap(reply.build().toByteArray())));
+                .send(Transport.TO_CLIENT + context.group(), client, new ReplyFrame(reply.build(), value).encode());
     }
 }
