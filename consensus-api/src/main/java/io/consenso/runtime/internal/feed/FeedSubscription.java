@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -23,14 +24,19 @@ import org.slf4j.Logger;
 /**
  * Reads a feed page by page, and passes the events to a subscriber as far as it has requested them. The subscriber runs on
  * a lane of its own, which ends with the subscription.
+ *
+ * <p>A large page means that the subscriber is behind, or that one event is large. With one of a few permits, the
+ * subscription reads the next page meanwhile. Without one, it does not even keep a large event until that is requested.
  */
 final class FeedSubscription implements Flow.Subscription {
     private static final Logger LOG = ForeignText.logger(FeedSubscription.class);
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+    private static final int LARGE_PAGE_BYTES = 64 << 10;
 
     private final String name;
     private final Host.Lane lane;
     private final Subscriptions.Source source;
+    private final Semaphore aheadPermits;
     private final Consumer<FeedSubscription> onEnd;
     private final Surroundings surroundings = Surroundings.capture();
     private final AtomicLong demand = new AtomicLong();
@@ -44,6 +50,8 @@ final class FeedSubscription implements Flow.Subscription {
     private EventReader events = new EventReader(Bytes.EMPTY);
     private EventPosition nextPage;
     private @Nullable CompletableFuture<FeedPage> reading;
+    private boolean hasPermit;
+    private boolean awaitsDemand;
     private boolean isPausing;
     private boolean isFailing;
 
@@ -51,12 +59,14 @@ final class FeedSubscription implements Flow.Subscription {
             String name,
             Host.Lane lane,
             Subscriptions.Source source,
+            Semaphore aheadPermits,
             EventPosition from,
             Flow.Subscriber<? super FeedEvent<Bytes>> subscriber,
             Consumer<FeedSubscription> onEnd) {
         this.name = name;
         this.lane = lane;
         this.source = source;
+        this.aheadPermits = aheadPermits;
         nextPage = from;
         this.subscriber = subscriber;
         this.onEnd = onEnd;
@@ -123,7 +133,7 @@ final class FeedSubscription implements Flow.Subscription {
     /** Delivers an event or continues with the next page. Returns false if it must wait. */
     private boolean step(Flow.Subscriber<? super FeedEvent<Bytes>> target) {
         if (!events.hasNext()) {
-            return !isPausing && turnPage();
+            return !isPausing && !(awaitsDemand && demand.get() == 0) && turnPage();
         } else if (demand.get() == 0) {
             return false;
         }
@@ -137,30 +147,74 @@ final class FeedSubscription implements Flow.Subscription {
             failure = e;
             return false;
         }
+        if (!events.hasNext()) {
+            // The subscriber may block.
+            events = new EventReader(Bytes.EMPTY);
+        }
         demand.decrementAndGet();
         surroundings.run(() -> target.onNext(event));
         return true;
     }
 
     private boolean turnPage() {
-        if (reading == null) {
-            reading = source.read(nextPage);
-            var unused = reading.whenComplete((page, thrown) -> signal());
+        if (hasPermit && reading != null && reading.isCompletedExceptionally()) {
+            // It may have failed long ago, or on another member.
+            reading = null;
         }
-        CompletableFuture<FeedPage> read = reading;
+        releasePermit();
+        CompletableFuture<FeedPage> read = read();
         if (!read.isDone()) {
             return false;
         }
         reading = null;
         try {
-            FeedPage page = read.join();
-            events = new EventReader(page.events());
-            nextPage = page.next();
+            begin(read.join());
             isFailing = false;
             return true;
         } catch (CompletionException e) {
             retryOrFail(Objects.requireNonNullElse(e.getCause(), e));
             return false;
+        }
+    }
+
+    /** Returns the read of the next page, and starts it if necessary. */
+    private CompletableFuture<FeedPage> read() {
+        if (reading == null) {
+            reading = source.read(nextPage);
+            var unused = reading.whenComplete((page, thrown) -> signal());
+        }
+        return reading;
+    }
+
+    private void begin(FeedPage page) {
+        boolean isLarge = page.events().length() > LARGE_PAGE_BYTES;
+        hasPermit = isLarge && aheadPermits.tryAcquire();
+        awaitsDemand = isLarge && !hasPermit && demand.get() == 0 && hasOneEvent(page);
+        if (awaitsDemand) {
+            return;
+        }
+        events = new EventReader(page.events());
+        nextPage = page.next();
+        if (hasPermit) {
+            var unused = read();
+        }
+    }
+
+    private static boolean hasOneEvent(FeedPage page) {
+        var reader = new EventReader(page.events());
+        try {
+            reader.next();
+        } catch (IllegalArgumentException e) {
+            // Its delivery reports that.
+            return false;
+        }
+        return !reader.hasNext();
+    }
+
+    private void releasePermit() {
+        if (hasPermit) {
+            hasPermit = false;
+            aheadPermits.release();
         }
     }
 
@@ -185,7 +239,9 @@ final class FeedSubscription implements Flow.Subscription {
         events = new EventReader(Bytes.EMPTY);
         if (reading != null) {
             reading.cancel(false);
+            reading = null;
         }
+        releasePermit();
         onEnd.accept(this);
         lane.close();
     }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of a replica or of a remote client. Thread-safe. */
@@ -21,9 +22,13 @@ public final class Subscriptions {
     /** Each may hold a page of events, and block a thread. */
     static final int COUNT_MAX = 1_024;
 
+    /** So many of them may also hold a page that they do not need yet. */
+    static final int AHEAD_MAX = 8;
+
     private final String name;
     private final Host host;
     private final Source source;
+    private final Semaphore aheadPermits = new Semaphore(AHEAD_MAX);
 
     // Guarded by this.
     private final Set<FeedSubscription> open = new LinkedHashSet<>();
@@ -65,7 +70,7 @@ public final class Subscriptions {
         synchronized (this) {
             if (closed == null && open.size() < COUNT_MAX) {
                 FeedSubscription subscription = new FeedSubscription(
-                        name, host.lane(name + "-subscriber"), source, from, subscriber, this::ended);
+                        name, host.lane(name + "-subscriber"), source, aheadPermits, from, subscriber, this::ended);
                 open.add(subscription);
                 subscription.signal();
                 return;

@@ -137,6 +137,27 @@ class ChangeFeedTest extends NotesTest {
     }
 
     @Test
+    void aRemoteSubscriberThatIsPagesBehindGetsEachEventOnceFromAnyMember() {
+        PeerId leader = start(3, 1);
+        List<String> texts = numbers(0, 45).stream()
+                .map(number -> number + "x".repeat(100_000))
+                .toList();
+        texts.forEach(text -> execute(leader, "note " + text));
+        Recorder behind = subscribe(REMOTE, EventPosition.FIRST, 1);
+
+        for (PeerId member : cluster.peers()) {
+            simulation.network().isolate(member);
+            node(REMOTE).run(() -> behind.subscription.request(15));
+            run(5_000);
+            simulation.network().heal();
+            run(2_000);
+        }
+
+        assertThat(behind.texts()).isEqualTo(texts);
+        assertThat(behind.failure).isNull();
+    }
+
+    @Test
     void aSnapshotBringsTheEventsThatAReplicaHasMissed() {
         options.trailingEntries(0);
         PeerId leader = start(3, 1);

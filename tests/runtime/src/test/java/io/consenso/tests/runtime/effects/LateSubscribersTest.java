@@ -86,6 +86,21 @@ class LateSubscribersTest extends RemindersTest {
         assertThat(blocked).allMatch(recorder -> recorder.texts.equals(List.of("0")));
     }
 
+    @Test
+    void lateSubscribersHoldNoLargeEventThatTheyHaveNotRequested() {
+        PeerId only = start(1);
+        execute(only, "many 0 3 500000");
+        long before = usedHeapBytes();
+
+        List<Recorder> late = Stream.generate(() -> new Recorder(1)).limit(100).toList();
+        node(only)
+                .run(() -> late.forEach(replica(only).typed(Reminders.SCHEMA).events(EventPosition.FIRST)::subscribe));
+        run(3_000);
+
+        assertThat(usedHeapBytes() - before).isLessThan(20L << 20);
+        assertThat(late).allMatch(recorder -> recorder.texts.equals(List.of("0")));
+    }
+
     private static long usedHeapBytes() {
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
