@@ -28,6 +28,7 @@ class AutopilotTrialTest {
     }
 
     @Test
+    @Tag("long")
     void paxosWithAWitnessSurvivesEveryFault() {
         assertThat(TrialContract.trial(new TestedPaxos())
                         .withAutopilot()

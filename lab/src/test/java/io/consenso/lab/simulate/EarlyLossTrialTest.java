@@ -37,6 +37,7 @@ class EarlyLossTrialTest {
     }
 
     @Test
+    @Tag("long")
     void onlyAGroupThatWasFormedWithoutTheLateFounderStops() {
         Trial<?> trial = small(TrialContract.trial(new TestedRaft()))
                 .schedule(FaultSchedule.parse("0s late-start n3 7s; 6s wiped-disk n1 0.5s"));

@@ -271,6 +271,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void theChecksRunOnTheNewBuildAndSeeItsNewCommands() {
         List<Long> tipped = new ArrayList<>();
         ApplicationBuild<Wallets.InHeap> next = ApplicationBuild.of(2, () -> new Wallets.InHeap(Change.CENTS))

@@ -344,6 +344,7 @@ class SurvivingReplicaTest extends ReplicaTest {
 
     /** A crash leaves the old group or the new one, and a second run completes the work. */
     @Test
+    @Tag("long")
     void aCrashOfTheToolHarmsNothing() {
         int completed = 0;
         for (int effects = 0; completed < 3; effects++) {

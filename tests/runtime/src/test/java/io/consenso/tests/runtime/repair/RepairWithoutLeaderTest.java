@@ -6,6 +6,7 @@ import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_CHUNK;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
@@ -346,6 +347,7 @@ class RepairWithoutLeaderTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("long")
     void aRepairContinuesAfterACrashAtEachStep() {
         boolean hasCrashed = true;
         for (int effects = 0; hasCrashed; effects++) {
