@@ -179,6 +179,13 @@ public final class EntryCodec {
         return lease == null ? 0 : 2 + lease.getSerializedSize();
     }
 
+    /** Returns how many bytes of a payload its changes of named consumers take, with their tags and lengths. */
+    public static int consumerChangeBytes(Bytes payload) throws MalformedFrameException {
+        return consumerChanges(payload).stream()
+                .mapToInt(change -> 2 + change.getSerializedSize())
+                .sum();
+    }
+
     public static Block toProto(CommandBlock block) {
         Block.Builder proto = Block.newBuilder()
                 .setSession(block.session())

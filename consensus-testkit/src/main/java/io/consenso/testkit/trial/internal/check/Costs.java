@@ -75,12 +75,9 @@ public final class Costs {
     /** The application decides how much a migration logs, and whether entries have stamps for leases or consumers. */
     private static int bytesOfFeatures(Entry entry) {
         try {
-            int consumers = EntryCodec.consumerChanges(entry.payload()).stream()
-                    .mapToInt(change -> 2 + change.getSerializedSize())
-                    .sum();
             return MigrationCodec.changedBytes(entry.payload())
                     + EntryCodec.leaseStampBytes(entry.payload())
-                    + consumers;
+                    + EntryCodec.consumerChangeBytes(entry.payload());
         } catch (MalformedFrameException e) {
             throw new AssertionError("a replica logs an entry that cannot be decoded", e);
         }
