@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.process;
 
+import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.LocalProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The library of the storage tests that simulates a faulty disk for a process.
@@ -50,5 +52,15 @@ public record FaultyDisk(Path library) {
         environment.put("LD_PRELOAD", library.toString());
         environment.put("FAULTY_DIR", Files.createDirectories(directory).toString());
         process.start(environment);
+    }
+
+    /** Like {@link #start}, with a random seed, for a process that may have run on this disk before. */
+    public void startAgain(LocalProcess process, Path directory, Map<String, String> faults) throws IOException {
+        // The simulated disk numbers its removed files from 0 at each start.
+        DirectoryTree.delete(Files.createDirectories(Path.of(directory + ".removed")));
+        Map<String, String> environment = new HashMap<>(faults);
+        environment.putIfAbsent(
+                "FAULTY_SEED", Integer.toString(ThreadLocalRandom.current().nextInt(1 << 30)));
+        start(process, directory, environment);
     }
 }

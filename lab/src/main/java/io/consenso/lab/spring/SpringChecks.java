@@ -4,7 +4,7 @@ package io.consenso.lab.spring;
 
 import static io.consenso.lab.Checks.require;
 
-import io.consenso.lab.spring.ShopProcess.Answer;
+import io.consenso.lab.process.BootProcess.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -6,7 +6,6 @@ import io.consenso.PeerId;
 import io.consenso.client.Admin;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
-import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.ledger.LedgerCommand;
@@ -15,7 +14,6 @@ import io.consenso.lab.process.ProcessCluster;
 import io.consenso.lab.smoke.StateCheck;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /** Three processes of {@code examples/ledger} on simulated faulty disks, and a client of theirs. */
@@ -88,15 +85,11 @@ final class LedgerNodes extends ProcessCluster<LocalProcess> {
     /** Starts a node with these further variables for its disk. */
     void start(String id, Map<String, String> faults) throws IOException {
         Map<String, String> environment = new HashMap<>();
-        // The simulated disk numbers its removed files from 0 at each start.
-        DirectoryTree.delete(Files.createDirectories(path(id + ".removed")));
-        environment.put(
-                "FAULTY_SEED", Integer.toString(ThreadLocalRandom.current().nextInt(1 << 30)));
         environment.put("FAULTY_FULL", fullMark(id).toString());
         environment.put("FAULTY_POWER_OFF", powerOffMark().toString());
         environment.put("FAULTY_REPORT", path(id + ".faults").toString());
         environment.putAll(faults);
-        disk.start(process(id), path(id), environment);
+        disk.startAgain(process(id), path(id), environment);
     }
 
     /** Adds a new node, and then removes and stops an old one. */
