@@ -55,6 +55,7 @@
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot-starter</module>
     <module>examples/spring</module>
+    <module>examples/jobs</module>
     <module>tests/manual</module>
     <module>lab</module>
     <module>tests/compatibility</module>

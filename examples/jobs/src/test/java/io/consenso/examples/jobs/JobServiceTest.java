@@ -1,0 +1,102 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.consenso.EventPosition;
+import io.consenso.spring.boot.InMemoryCluster;
+import io.consenso.spring.boot.InMemoryConsenso;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+
+@Tag("long")
+@Timeout(60)
+@InMemoryConsenso
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
+class JobServiceTest {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final BlockingQueue<String> DELIVERED = new LinkedBlockingQueue<>();
+    private static HttpServer webhook;
+
+    @LocalServerPort
+    private int port;
+
+    /** The webhook first answers with a redirect and an error, which are no deliveries. */
+    @DynamicPropertySource
+    static void startWebhook(DynamicPropertyRegistry properties) throws IOException {
+        AtomicInteger calls = new AtomicInteger();
+        webhook = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        webhook.createContext("/hook", exchange -> {
+            try (exchange) {
+                String job = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+                int status = List.of(302, 500, 204).get(Math.min(calls.getAndIncrement(), 2));
+                if (status == 204) {
+                    DELIVERED.add(job);
+                }
+                exchange.sendResponseHeaders(status, -1);
+            }
+        });
+        webhook.start();
+        properties.add(
+                "jobs.webhook", () -> "http://127.0.0.1:" + webhook.getAddress().getPort() + "/hook");
+    }
+
+    @AfterAll
+    static void stopWebhook() {
+        webhook.stop(0);
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    }
+
+    private String post(String path, String text, int status) throws Exception {
+        var request = request(path).headers("Idempotency-Key", "k", "Content-Type", "text/plain");
+        HttpResponse<String> answer =
+                HTTP.send(request.POST(BodyPublishers.ofString(text)).build(), BodyHandlers.ofString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+        return answer.body();
+    }
+
+    @Test
+    void completesAndReportsAJobAlthoughTheLeaderIsLost(@Autowired InMemoryCluster cluster) throws Exception {
+        post("/queues/mail/jobs", "hello", 201);
+        post("/queues/mail/jobs", "another", 409);
+        post("/queues/mail/jobs", "x".repeat(300_000), 413);
+        post("/queues/Mail/jobs", "hello", 400);
+        assertThat(post("/queues/mail/claims?worker=w", "", 200)).contains("hello");
+        post("/queues/mail/claims?worker=w", "", 204);
+        cluster.disconnectLeader("jobs");
+        post("/jobs/2/complete?attempt=1", "sent", 404);
+        String done = post("/jobs/1/complete?attempt=1", "sent", 200);
+
+        assertThat(DELIVERED.take()).isEqualTo(done);
+        var events = request("/events").header("Last-Event-ID", EventPosition.FIRST.toString());
+        try (var lines = HTTP.send(events.build(), BodyHandlers.ofLines()).body()) {
+            assertThat(lines.filter(line -> line.startsWith("data:")).skip(2).findFirst())
+                    .contains("data:" + done);
+        }
+    }
+}
