@@ -10,6 +10,7 @@ import io.consenso.EventPosition;
 import io.consenso.spring.boot.InMemoryCluster;
 import io.consenso.spring.boot.InMemoryConsenso;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,7 +48,7 @@ class JobServiceTest {
     @DynamicPropertySource
     static void startWebhook(DynamicPropertyRegistry properties) throws IOException {
         AtomicInteger calls = new AtomicInteger();
-        webhook = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/hook", exchange -> {
             try (exchange) {
                 String job = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
