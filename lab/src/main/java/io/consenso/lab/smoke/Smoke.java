@@ -26,6 +26,7 @@ import io.consenso.lab.smoke.kv.UpgradeScenario;
 import io.consenso.lab.smoke.ledger.LedgerKillScenario;
 import io.consenso.lab.smoke.ledger.LedgerMembersScenario;
 import io.consenso.lab.smoke.ledger.LedgerPowerScenario;
+import io.consenso.lab.smoke.queue.QueueScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +116,8 @@ public final class Smoke implements Callable<Integer> {
                 new AutopilotScenario("kv", isShort),
                 new AutopilotScenario("ledger", isShort),
                 new JobsScenario(queuedJobs, true),
-                new JobsScenario(queuedJobs, false));
+                new JobsScenario(queuedJobs, false),
+                new QueueScenario());
     }
 
     private List<Scenario> scenarios() {
