@@ -20,7 +20,8 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- That of Boot, which the parent would replace. -->
+    <!-- Those of Boot, which the parent would replace. -->
+    <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
   </properties>
 
