@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -86,7 +87,7 @@ final class TimerSet implements TimerStore {
 
     @Override
     public @Nullable Timer first(Timer.Kind kind) {
-        TreeSet<Timer> ordered = ordered(kind);
+        NavigableSet<Timer> ordered = ordered(kind);
         return ordered.isEmpty() ? null : ordered.first();
     }
 
@@ -150,7 +151,7 @@ final class TimerSet implements TimerStore {
         bytes = 0;
     }
 
-    private TreeSet<Timer> ordered(Timer.Kind kind) {
+    private NavigableSet<Timer> ordered(Timer.Kind kind) {
         return kind == Timer.Kind.LEASE ? byLeaseTime : byLogTime;
     }
 }

@@ -213,7 +213,7 @@ public final class Timers {
         leases.capture(header);
     }
 
-    /** @param rows must be given if the snapshot has timers on disk */
+    /** Replaces all timers. The rows must be given if the snapshot has timers on disk. */
     public void restore(SnapshotHeader header, @Nullable ReservedRows rows) {
         heap.clear();
         set = heap;
