@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,15 @@ final class SpaceBudgetTest {
         return children == null
                 ? file.length()
                 : Arrays.stream(children).mapToLong(SpaceBudgetTest::size).sum();
+    }
+
+    /** RocksDB deletes the old tables just after it has reported the end of a compaction. */
+    private void assertShrinksBelow(long bytes) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (size("") >= bytes && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        assertThat(size("")).isLessThan(bytes);
     }
 
     private static void append(RocksStorage storage, String group, int count, int bytes) throws IOException {
@@ -272,7 +282,7 @@ final class SpaceBudgetTest {
             compact(storage, "g");
             storage.reclaim();
 
-            assertThat(size("")).isLessThan(3 * MIB);
+            assertShrinksBelow(3 * MIB);
             assertThat(entries(storage, "quiet")).hasSize(1);
         }
     }
@@ -298,7 +308,7 @@ final class SpaceBudgetTest {
             storage.reclaim();
             storage.reclaim();
 
-            assertThat(size("")).isLessThan(4 * MIB);
+            assertShrinksBelow(4 * MIB);
         }
     }
 
@@ -314,7 +324,7 @@ final class SpaceBudgetTest {
             storage.removeGroup("g");
             storage.reclaim();
 
-            assertThat(size("")).isLessThan(3 * MIB);
+            assertShrinksBelow(3 * MIB);
             assertThat(entries(storage, "other")).hasSize(1);
             storage.reclaim();
             System.gc();
