@@ -5,6 +5,7 @@ package io.consenso.lab.benchmark;
 import io.consenso.lab.benchmark.GroupsSystem.Group;
 import io.consenso.lab.measure.Allocation;
 import io.consenso.lab.measure.CpuTime;
+import io.consenso.lab.measure.MachineCounters;
 import io.consenso.lab.measure.RateCurve;
 import io.consenso.lab.measure.RealLoad;
 import java.io.IOException;
@@ -72,6 +73,7 @@ final class GroupsLoad {
         CpuTime cpu = CpuTime.ofThisProcess();
         Allocation allocation = new Allocation();
         long framesBefore = system.framesSent().orElse(0);
+        long diskBefore = MachineCounters.writtenBytes(ProcessHandle.current()).orElse(0);
         long failedBefore = load.failed();
         long completedBefore = load.completed();
         long start = System.nanoTime();
@@ -84,6 +86,8 @@ final class GroupsLoad {
         figures.put(Report.RATE, writes * 1e9 / (System.nanoTime() - start));
         system.framesSent().ifPresent(frames -> figures.put("frames per write", (frames - framesBefore) / writes));
         figures.put("KiB per write", allocation.bytes() / 1024.0 / writes);
+        MachineCounters.writtenBytes(ProcessHandle.current())
+                .ifPresent(bytes -> figures.put("disk bytes per write", (bytes - diskBefore) / writes));
         CpuTime.Used used = cpu.used();
         figures.put("cpu us per write", used.workNanos() / 1e3 / writes);
         figures.put("of that collector", used.collectorNanos() / 1e3 / writes);
@@ -94,6 +98,13 @@ final class GroupsLoad {
                 .filter(i -> groups.get(i).epoch() != epochs.get(i))
                 .count());
         figures.put("threads", (double) ManagementFactory.getThreadMXBean().getThreadCount());
+        figures.put("of them in the pool", (double) poolThreads());
         return figures;
+    }
+
+    private static long poolThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("consenso-lanes"))
+                .count();
     }
 }
