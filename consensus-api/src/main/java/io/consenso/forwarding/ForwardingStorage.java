@@ -57,6 +57,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void onCompactionAdvised(Consumer<CompactionAdvice> listener) {
+        storage.onCompactionAdvised(listener);
+    }
+
+    @Override
     public Optional<Damage> damage(String group) {
         return storage.damage(group);
     }

@@ -95,6 +95,8 @@ final class BorrowedParts {
                 Map<String, Replica> started = users.started();
                 store.onSnapshotNeeded(
                         name -> Optional.ofNullable(started.get(name)).ifPresent(Replica::snapshotNeeded));
+                store.onCompactionAdvised(advice -> Optional.ofNullable(started.get(advice.group()))
+                        .ifPresent(replica -> replica.compactionAdvised(advice)));
             }
             if (!users.groups().add(group)) {
                 throw new IllegalStateException("the replica of group '" + group + "' is not closed");

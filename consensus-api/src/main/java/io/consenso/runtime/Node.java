@@ -112,6 +112,7 @@ public final class Node implements AutoCloseable {
                         }
                     });
             opened.onSnapshotNeeded(node::snapshotNeeded);
+            opened.onCompactionAdvised(node::compactionAdvised);
             return node;
         } catch (Throwable t) {
             transport.close();
@@ -123,6 +124,13 @@ public final class Node implements AutoCloseable {
         Replica replica = running.get(group);
         if (replica != null) {
             replica.snapshotNeeded();
+        }
+    }
+
+    private void compactionAdvised(Storage.CompactionAdvice advice) {
+        Replica replica = running.get(advice.group());
+        if (replica != null) {
+            replica.compactionAdvised(advice);
         }
     }
 

@@ -450,6 +450,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
         running.snapshotNeeded();
     }
 
+    /** Compacts the log if that is cheap, for {@link Storage#onCompactionAdvised}. Does not block. */
+    void compactionAdvised(Storage.CompactionAdvice advice) {
+        running.compactionAdvised(advice);
+    }
+
     /** Collects the settings of a replica. Engine and state machine are required. */
     public static final class Builder {
         private final @Nullable Node owner;

@@ -337,7 +337,9 @@ public final class ReplicaOptions {
 
         /**
          * Sets when a replica takes a snapshot: after this many entries, after this many bytes of log, or after this
-         * time if anything was applied, whichever comes first. Defaults: 100,000 entries, 128 MiB, 1 h.
+         * time if anything was applied, whichever comes first. Defaults: 100,000 entries, 128 MiB, 1 h. A busy group
+         * with a small state takes one earlier, and may keep fewer trailing entries, if that saves the storage work. To
+         * prevent that, raise the entries or the bytes, or set {@link #trailingEntries}.
          */
         public Builder snapshotEvery(long entries, long bytes, Duration interval) {
             snapshotEntries = entries;

@@ -75,6 +75,13 @@ public interface Storage extends Closeable {
     default void onSnapshotNeeded(Consumer<String> listener) {}
 
     /**
+     * Sets the listener for entries that the storage must soon copy, unless their log is compacted. The node may ignore
+     * this advice. The storage calls the listener on any thread, without a lock that a write needs, and repeats an advice
+     * while it holds. The listener must not block. By default, it is never called.
+     */
+    default void onCompactionAdvised(Consumer<CompactionAdvice> listener) {}
+
+    /**
      * Returns the known damage to the data of a group. It ends when a new snapshot is committed, and the log is compacted
      * up to the last damaged entry. Any thread; does not wait for the disk. By default, empty.
      */
@@ -129,6 +136,15 @@ public interface Storage extends Closeable {
      * @param batch the change
      */
     record GroupBatch(String group, Log.Batch batch) {}
+
+    /**
+     * Says that compacting a log would save the storage work.
+     *
+     * @param group the name of the group
+     * @param index the last entry that would have to be copied; it need not be committed
+     * @param snapshotBytesMax a longer snapshot costs more than it saves. Less than the size of the later entries
+     */
+    record CompactionAdvice(String group, long index, long snapshotBytesMax) {}
 
     /**
      * Damage that a snapshot can replace. The hard state, the floor, the last index and all entries after

@@ -29,6 +29,7 @@ import io.consenso.storage.rocksdb.internal.space.Volume;
 import io.consenso.storage.rocksdb.internal.table.Checkpoint;
 import io.consenso.storage.rocksdb.internal.table.LogTable;
 import io.consenso.storage.rocksdb.internal.table.RocksLog;
+import io.consenso.storage.rocksdb.internal.upkeep.CompactionAdvisor;
 import io.consenso.storage.rocksdb.internal.upkeep.DamageCheck;
 import io.consenso.storage.rocksdb.internal.upkeep.Reclaimer;
 import java.io.IOException;
@@ -77,8 +78,10 @@ public final class RocksStorage implements Storage {
     private final GroupRegistry groups;
     private final Reclaimer reclaimer;
     private final DamageCheck damageCheck;
+    private final CompactionAdvisor advisor;
 
     private volatile Consumer<String> snapshotNeeded = group -> {};
+    private volatile Consumer<CompactionAdvice> compactionAdvised = advice -> {};
 
     /**
      * How a directory is opened.
@@ -121,6 +124,7 @@ public final class RocksStorage implements Storage {
         writer = new LogWriter(directory, journal, pool, opened.mark(), table);
         groups = new GroupRegistry(directory, identity.storageId(), table, writer, budget, resources);
         groups.load();
+        advisor = new CompactionAdvisor(budget, pool, journal, groups.all());
         resources.add(StateBudget.register(directory, options));
         reclaimer = resources.add(
                 new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
@@ -307,6 +311,12 @@ public final class RocksStorage implements Storage {
         snapshotNeeded = listener;
     }
 
+    /** {@inheritDoc} These are the entries in the oldest files of a journal that is three quarters full. */
+    @Override
+    public void onCompactionAdvised(Consumer<CompactionAdvice> listener) {
+        compactionAdvised = listener;
+    }
+
     @Override
     public Optional<Damage> damage(String name) {
         return groups.find(name).flatMap(Group::damage);
@@ -336,6 +346,12 @@ public final class RocksStorage implements Storage {
     @Override
     public void write(List<GroupBatch> batches) throws IOException {
         writer.write(batches, groups);
+        try {
+            advisor.next().forEach(compactionAdvised);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // The write is durable, so it must not fail.
+            LOG.debug("{}: an advice to compact a log is lost", budget, e);
+        }
     }
 
     /** Moves the journal to RocksDB now, see {@link LogWriter#checkpoint}. */

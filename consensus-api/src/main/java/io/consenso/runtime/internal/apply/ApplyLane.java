@@ -306,6 +306,14 @@ public final class ApplyLane {
         tasks.handOver(() -> capture.checkpoint(future));
     }
 
+    /** Takes a snapshot soon unless one contains this entry, and compacts the log only up to the entry. Any thread. */
+    public void snapshotEarly(long index) {
+        lane.defer(() -> {
+            trigger.wantUpTo(index);
+            capture.captureIfDue();
+        });
+    }
+
     /** Reports that the snapshot is durable, or that it has failed and must be taken again later. Any thread. */
     public void captureFinished(Optional<SnapshotStore.Stored> durable) {
         lane.execute(() -> capture.finished(durable));

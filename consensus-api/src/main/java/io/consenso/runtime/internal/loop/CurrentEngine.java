@@ -31,6 +31,7 @@ import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -259,6 +260,15 @@ public final class CurrentEngine<M> implements Duty {
             long from = kept.large().from(bytesMax, engine.replicatedIndex());
             engine.snapshotTaken(meta, Math.min(compactTo, from));
         });
+    }
+
+    /** Follows the advice of the storage as far as {@link EarlyCompaction} allows. Any thread. */
+    public void compactionAdvised(Storage.CompactionAdvice advice) {
+        if (EarlyCompaction.isAllowed(context)) {
+            lane.submit(
+                    Reason.DUTY,
+                    () -> new EarlyCompaction(engine, log.tail(), snapshots, apply).follow(advice, handedToApply));
+        }
     }
 
     public void snapshotInstalled(SnapshotMeta meta) {

@@ -41,6 +41,7 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.ConsumerReport;
 import io.consenso.spi.Host;
+import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
 import java.util.List;
@@ -360,6 +361,10 @@ public final class RunningReplica implements ServedReplica {
 
     public void snapshotNeeded() {
         loop.snapshotNeeded();
+    }
+
+    public void compactionAdvised(Storage.CompactionAdvice advice) {
+        loop.engine().compactionAdvised(advice);
     }
 
     private long deadline() {

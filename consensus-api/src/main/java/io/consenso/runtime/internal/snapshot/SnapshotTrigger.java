@@ -20,6 +20,8 @@ import java.util.SortedSet;
  *
  * <p>A large snapshot is replaced only when the log has grown by about its length, or after the time. Otherwise
  * the disk would write much more for snapshots than for the log.
+ *
+ * <p>An <i>early</i> snapshot is due only because the storage wants to drop old entries. It removes no other entries.
  */
 public final class SnapshotTrigger {
     public static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
@@ -39,6 +41,8 @@ public final class SnapshotTrigger {
     private long sinceNanos;
     private boolean inProgress;
     private boolean isRetry;
+    private long wantedIndex;
+    private boolean isEarly;
     private final Backoff retry = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     /** The length of the log from its beginning to a position. */
@@ -89,6 +93,11 @@ public final class SnapshotTrigger {
         }
     }
 
+    /** Makes an early snapshot due, unless a snapshot contains the entry at this index. */
+    public void wantUpTo(long index) {
+        wantedIndex = Math.min(index, appliedIndex);
+    }
+
     /**
      * Returns the size of all applied entries since the beginning of the log. Snapshots contain it for
      * {@link #restored}.
@@ -108,6 +117,7 @@ public final class SnapshotTrigger {
             return false;
         }
         inProgress = true;
+        isEarly = !asked && !isRegularlyDue(nowNanos) && (isEarly || !isRetry);
         marksBefore = marks;
         Extent applied = new Extent(appliedIndex, appliedBytes);
         lengths = lengths.and(appliedIndex, appliedBytes);
@@ -135,8 +145,8 @@ public final class SnapshotTrigger {
         Extent before = marksBefore.captured();
         long entryBytes = (appliedBytes - before.bytes()) / Math.max(1, appliedIndex - before.index());
         long trailing = Math.min(options.trailingEntries(), options.trailingBytesMax() / Math.max(1, entryBytes));
-        return new Kept(
-                Math.max(0, appliedIndex - trailing), marks.keptFrom().index(), new TrailingLog(options, lengths));
+        long from = isEarly ? wantedIndex : Math.max(0, appliedIndex - trailing);
+        return new Kept(from, marks.keptFrom().index(), new TrailingLog(options, lengths));
     }
 
     public boolean isInProgress() {
@@ -148,6 +158,10 @@ public final class SnapshotTrigger {
         if (isRetry) {
             return nowNanos - sinceNanos >= retry.pauseNanos();
         }
+        return wantedIndex > marks.captured().index() || isRegularlyDue(nowNanos);
+    }
+
+    private boolean isRegularlyDue(long nowNanos) {
         boolean isLogLong =
                 isComplete(options.snapshotEntries(), marks.captured().index(), appliedIndex)
                         || isComplete(options.snapshotBytes(), marks.captured().bytes(), appliedBytes);
@@ -242,6 +256,7 @@ public final class SnapshotTrigger {
         snapshotLength = length;
         appliedIndex = index;
         appliedBytes = bytes;
+        wantedIndex = 0;
         lengths = LogLengths.EMPTY.and(index, bytes);
         marks = Marks.at(new Extent(index, bytes));
         marksBefore = marks;

@@ -36,6 +36,7 @@ public final class Journal implements Closeable {
     private @Nullable SegmentFile file;
     private long position;
     private volatile long sequence;
+    private volatile long writtenBytes;
     private ByteBuffer buffer = allocate(64 << 10);
 
     /** Call {@link #repeat} first. */
@@ -61,6 +62,11 @@ public final class Journal implements Closeable {
     /** Returns the sequence number of the last record, which is on disk. */
     public long sequence() {
         return sequence;
+    }
+
+    /** Returns the size of all records since the storage was opened. */
+    public long writtenBytes() {
+        return writtenBytes;
     }
 
     /** Writes the changes in one record. Afterwards they know the places of their entries. */
@@ -140,6 +146,7 @@ public final class Journal implements Closeable {
         position = 0;
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the writer changes it
     private void write(long number, ByteBuffer record, Segment target) throws IOException {
         if (file == null) {
             throw new IOException("the journal is closed");
@@ -159,6 +166,7 @@ public final class Journal implements Closeable {
             pool.opened(target, number);
         }
         position += record.limit();
+        writtenBytes += record.limit();
         sequence = number;
     }
 

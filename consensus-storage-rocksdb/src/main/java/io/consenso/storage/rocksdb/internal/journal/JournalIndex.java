@@ -60,6 +60,28 @@ public final class JournalIndex implements GroupChange.RunVisitor {
         return runs;
     }
 
+    /**
+     * The end of a log.
+     *
+     * @param after the index after which it begins
+     * @param bytes about how much space its entries take
+     */
+    public record Tail(long after, long entries, long bytes) {}
+
+    /** Returns the entries after the last one in a segment that begins before this record, or null if there is none. */
+    public synchronized @Nullable Tail tailSince(long sequence) {
+        long entries = 0;
+        long bytes = 0;
+        for (int position = size - 1; position >= 0; position--) {
+            if (segment(position).firstSequence() < sequence) {
+                return new Tail(last(position), entries, bytes);
+            }
+            entries += last(position) - first(position) + 1;
+            bytes += field(position, SIZES) >>> Integer.SIZE;
+        }
+        return null;
+    }
+
     /** Adds the segments that contain runs to the set. */
     public synchronized void addSegmentsTo(Set<Segment> used) {
         for (int position = 0; position < size; position++) {
