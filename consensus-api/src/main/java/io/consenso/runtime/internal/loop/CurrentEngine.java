@@ -28,6 +28,7 @@ import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.StoredDamage;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.runtime.proto.LogNeed;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.SnapshotStore;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -59,6 +61,7 @@ public final class CurrentEngine<M> implements Duty {
     private final Pacing pacing;
     private final ReadAhead readAhead;
     private final StoredDamage damage;
+    private final Compaction compaction;
     private final boolean isBackup;
 
     private Optional<SnapshotMeta> restored;
@@ -107,6 +110,7 @@ public final class CurrentEngine<M> implements Duty {
         damage = new StoredDamage(context, setup, log, snapshots.store());
         founders = log.stored().founders();
         founding = formation.founding();
+        compaction = new Compaction(frames::send);
         isBackup = log.stored().isRestored();
         Optional<Membership> members =
                 restored.map(SnapshotMeta::membership).or(() -> founders).or(() -> founding);
@@ -255,16 +259,15 @@ public final class CurrentEngine<M> implements Duty {
                         .bytesMax(
                                 stateBytes, () -> context.storage().stateDisk().availableBytes())
                 : 0;
-        lane.submit(Reason.DUTY, () -> {
-            long from = kept.large().from(bytesMax, engine.replicatedIndex());
-            engine.snapshotTaken(meta, Math.min(compactTo, from));
-        });
+        LongUnaryOperator limit = replicated -> Math.min(compactTo, kept.large().from(bytesMax, replicated));
+        lane.submit(Reason.DUTY, () -> compaction.snapshotTaken(engine, progress, apply.version(), meta, limit));
     }
 
     public void snapshotInstalled(SnapshotMeta meta) {
         lane.submit(Reason.DUTY, () -> {
             handToApply(meta.index());
             snapshots.transfer().restored();
+            compaction.forget();
             engine.snapshotInstalled(meta);
         });
     }
@@ -290,6 +293,10 @@ public final class CurrentEngine<M> implements Duty {
 
     boolean isRepairing() {
         return repair != null;
+    }
+
+    void onLogNeed(PeerId from, LogNeed need) {
+        compaction.receive(engine, progress, from, need);
     }
 
     /** Passes on the answer of a peer that the repair has asked for a snapshot. */
@@ -321,6 +328,7 @@ public final class CurrentEngine<M> implements Duty {
             restored = repair.snapshot();
             handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
             apply.resume();
+            compaction.forget();
             engine = new IdleEngine<>(progress);
             repair = null;
             beginIfMember();

@@ -65,6 +65,7 @@ final class RuntimeFrames {
                 return !digests.mayGiveSnapshot(from) || snapshots.onRequest(from, content);
             }
             case SNAPSHOT_CHUNK -> snapshots.onChunk(from, content);
+            case LOG_NEED -> snapshots.onLogNeed(from, content);
             case SLEEP ->
                 pacing.onSleepRequest(
                         from,

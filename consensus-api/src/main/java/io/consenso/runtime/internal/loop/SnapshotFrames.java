@@ -8,6 +8,7 @@ import io.consenso.runtime.internal.repair.SnapshotSearch;
 import io.consenso.runtime.internal.repair.SnapshotSupplier;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.LogNeed;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.spi.MalformedFrameException;
@@ -41,6 +42,10 @@ final class SnapshotFrames {
         Optional<Runnable> held = inbox.tryHoldChunk(Math.min(request.getBytesMax(), chunkBytesMax));
         held.ifPresent(release -> snapshots.server().onRequest(from, request, release));
         return held.isPresent();
+    }
+
+    void onLogNeed(PeerId from, Bytes content) throws MalformedFrameException {
+        current.onLogNeed(from, Headers.parse(content, LogNeed.parser()).header());
     }
 
     void onChunk(PeerId from, Bytes content) throws MalformedFrameException {

@@ -184,7 +184,7 @@ final class Sleep {
 
     private boolean wakes(PeerId from, Envelope.Kind kind, Progress progress) {
         return switch (kind) {
-            case SLEEP, ASLEEP, REMOVED, DIGESTS, CLOCK -> false;
+            case SLEEP, ASLEEP, REMOVED, DIGESTS, CLOCK, LOG_NEED -> false;
             // The sender may be a candidate whose addition this replica has missed.
             case ENGINE -> answersUntil == Long.MAX_VALUE || !missing.contains(from);
             case FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK -> true;

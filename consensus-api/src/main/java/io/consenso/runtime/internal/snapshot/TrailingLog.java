@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Decides how much log stays before the snapshot of a large state, so that a member that was absent need not fetch it.
  *
  * <p>Up to a quarter of the state stays. A long log must move from the journal to RocksDB, and each start reads it. So more
- * than {@code trailingBytesMax} stays only on a leader, and only for a member that lacks it.
+ * than {@code trailingBytesMax} stays only for a member that lacks it.
  */
 public final class TrailingLog {
     /** A smaller state is fetched in a moment. */

@@ -96,7 +96,9 @@ public record Envelope(
         /** A step of the search for a successor of a leader that cannot commit. */
         SUCCESSION(15),
         /** A question for the wall clock of the receiver, or the answer. */
-        CLOCK(16);
+        CLOCK(16),
+        /** A question to the leader, which entries a member still lacks, or the answer. */
+        LOG_NEED(17);
 
         private final byte code;
 

@@ -29,6 +29,9 @@ public enum Format {
     /** A member answers a question for its wall clock. It is asked if it, or else its group, has this version. */
     CLOCK_READINGS(4, options -> true),
 
+    /** A leader answers the question which entries a member still lacks. */
+    LOG_NEEDS(4, options -> true),
+
     /** Entries and snapshots carry the lease clock, and snapshots the timers that count on it. */
     LEASE_TIMERS(4, options -> true),
 

@@ -163,27 +163,60 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
                 .isEqualTo(cluster.status(leader).commitIndex());
     }
 
-    /** The follower keeps 32 MiB, so the member must get the older entries from the leader. */
-    @Test
-    @Tag("long")
-    void aMemberGetsALongLogFromTheLeader() {
+    /** Writes more than the 32 MiB that always stay, and less than a quarter of the state. */
+    private void writeLongLog(PeerId leader) {
         stateMebibytes = 160;
-        PeerId leader = start();
-        PeerId absent = others(leader).get(0);
-        PeerId follower = others(leader).get(1);
-        cluster.crash(absent);
         for (int i = 0; i < 36; i++) {
             cluster.await(send(leader, "x".repeat(1 << 20)), SOON);
         }
         run(100);
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberGetsALongLogFromTheLeader() {
+        PeerId leader = start();
+        PeerId absent = others(leader).get(0);
+        cluster.crash(absent);
+        writeLongLog(leader);
         checkpoint(leader);
-        checkpoint(follower);
         run(100);
-        assertThat(kept(follower)).isLessThan(kept(leader));
         cluster.restart(absent);
         cluster.awaitConverged(Duration.ofMinutes(1));
 
         assertThat(cluster.machine(absent).restores).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberGetsALongLogFromTheNextLeader() {
+        PeerId leader = start();
+        PeerId absent = others(leader).get(0);
+        PeerId next = others(leader).get(1);
+        run(1_000);
+        cluster.crash(absent);
+        writeLongLog(leader);
+        checkpoint(next);
+        run(100);
+        cluster.crash(leader);
+        cluster.restart(absent);
+        runUntil(() -> cluster.replica(absent).isPresent()
+                && cluster.status(absent).appliedIndex() > cluster.status(next).snapshotIndex());
+
+        assertThat(cluster.machine(absent).restores).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void aFollowerKeepsNoLongLogThatNobodyLacks() {
+        PeerId leader = start();
+        PeerId follower = others(leader).get(0);
+        run(1_000);
+        writeLongLog(leader);
+        checkpoint(follower);
+        run(100);
+
+        assertThat(node(follower).storage().log(GROUP).floor().index()).isPositive();
     }
 
     @Test
