@@ -40,8 +40,9 @@ final class AutopilotChecks {
     private static final List<Integer> INTERVAL_MILLIS = List.of(100, 200, 500);
     private static final String MAJORITY_LOST = "the majority is lost";
 
-    /** The advice on clocks comes last. No fault of a wall clock is mended. */
-    private static final Pattern CLOCKS_ONLY = Pattern.compile("^synchronize the clocks");
+    /** No fault of a wall clock is mended. Other advice may come before and after that on clocks. */
+    static final Pattern CLOCKS_ONLY =
+            Pattern.compile("synchronize the clocks(?:[:;] the (?:clock of|log time is) [^;]+)+");
 
     private static final Pattern SAYS_LOST =
             Pattern.compile(MAJORITY_LOST + "|a group exists or has existed|may not found one|has met a group");
@@ -235,7 +236,7 @@ final class AutopilotChecks {
     }
 
     private boolean isOnlyAboutWrongClocks(String advice) {
-        return hasWrongClocks && CLOCKS_ONLY.matcher(advice).find();
+        return hasWrongClocks && CLOCKS_ONLY.matcher(advice).matches();
     }
 
     private boolean isHealthyAmong(PeerId peer, Set<PeerId> wanted) {
