@@ -24,8 +24,7 @@ import reactor.core.publisher.Flux;
 @RestController
 @RequestMapping(consumes = "!application/x-www-form-urlencoded") // Spring would mix the parameters into such a body
 class JobService {
-    private static final Map<String, Integer> STATUS_OF_CODE =
-            Map.of("EMPTY", 204, "NO_JOB", 404, "CONFLICT", 409, "NO_INDEX", 503);
+    static final Map<String, Integer> STATUS = Map.of("EMPTY", 204, "NO_JOB", 404, "CONFLICT", 409, "NO_INDEX", 503);
 
     private final TypedGroup<Change, Query, Answer, Job> jobs;
     private final Duration keep;
@@ -33,8 +32,7 @@ class JobService {
     JobService(TypedGroup<Change, Query, Answer, Job> jobs, Environment settings, RestClient.Builder http) {
         this.jobs = jobs;
         keep = settings.getRequiredProperty("jobs.keep", Duration.class);
-        RestClient webhook =
-                http.baseUrl(settings.getProperty("jobs.webhook", "")).build();
+        var webhook = http.baseUrl(settings.getProperty("jobs.webhook", "")).build();
         if (settings.containsProperty("jobs.webhook")) jobs.consume("outbox", event -> deliver(event, webhook));
     }
 
@@ -42,8 +40,7 @@ class JobService {
         SpringApplication.run(JobService.class, args);
     }
 
-    /** If this throws, the consumer gets the event again. */
-    private static void deliver(FeedEvent<Job> event, RestClient webhook) {
+    private static void deliver(FeedEvent<Job> event, RestClient webhook) { // is repeated if it throws
         if (event.value().state() != State.DONE) return;
         var post = webhook.post().header("Idempotency-Key", event.next().toString());
         var status = post.body(event.value()).retrieve().toBodilessEntity().getStatusCode();
@@ -113,10 +110,15 @@ class JobService {
     }
 
     @ExceptionHandler
+    ProblemDetail malformed(IllegalArgumentException e) {
+        return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, e.getMessage());
+    }
+
+    @ExceptionHandler
     ProblemDetail failed(ConsensusException e) {
         int status = e instanceof Overloaded ? 429 : e.mayBeApplied() ? 504 : 503;
         if (e instanceof TooLarge) status = 413;
-        if (e instanceof Rejected r) status = r.code().map(STATUS_OF_CODE::get).orElse(400);
+        if (e instanceof Rejected r) status = r.code().map(STATUS::get).orElse(400);
         return ProblemDetail.forStatusAndDetail(HttpStatusCode.valueOf(status), e.getMessage());
     }
 }

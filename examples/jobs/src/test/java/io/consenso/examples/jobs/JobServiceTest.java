@@ -18,10 +18,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,44 @@ class JobServiceTest {
                 HTTP.send(request.POST(BodyPublishers.ofString(text)).build(), BodyHandlers.ofString());
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         return answer.body();
+    }
+
+    private int statusOf(HttpRequest.Builder request) throws Exception {
+        return HTTP.send(request.build(), BodyHandlers.discarding()).statusCode();
+    }
+
+    @Test
+    void refusesMalformedInput() throws Exception {
+        var requests = new ArrayList<HttpRequest.Builder>();
+        for (String id : List.of("x", "0.0", "1.-1", "x-y-1.0", "99999999999999999999.0")) {
+            requests.add(request("/events").header("Last-Event-ID", id));
+            requests.add(request("/events").headers("Last-Event-ID", id, "Accept", "text/event-stream"));
+        }
+        for (String path : List.of(
+                "/jobs/x",
+                "/jobs",
+                "/jobs?state=",
+                "/jobs?state=LOST",
+                "/jobs?state=DONE&limit=x",
+                "/jobs?state=DONE&page=%21",
+                "/jobs?state=DONE&page=AAAA",
+                "/queues/mail/jobs?page=%21")) {
+            requests.add(request(path));
+        }
+        for (String path : List.of(
+                "/queues/mail/jobs?attempts=0",
+                "/queues/mail/jobs?attempts=x",
+                "/queues/mail/claims",
+                "/queues/mail/claims?worker=w&lease=-1",
+                "/jobs/1/fail?attempt=",
+                "/jobs/99999999999999999999/revive")) {
+            requests.add(request(path).header("Idempotency-Key", "bad").POST(BodyPublishers.ofString("text")));
+        }
+        var softly = new SoftAssertions();
+        for (var request : requests) {
+            softly.assertThat(statusOf(request)).as("%s", request.build()).isEqualTo(400);
+        }
+        softly.assertAll();
     }
 
     @Test
