@@ -7,6 +7,7 @@ import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.GroupAdmin;
 import io.consenso.GroupIdentity;
+import io.consenso.MappedFuture;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.MembershipCodec;
@@ -138,9 +139,7 @@ public final class Admin implements GroupAdmin {
     public CompletableFuture<Void> removeConsumer(String name) {
         CompletableFuture<String> removed = client.call(
                 ClientRequest.newBuilder().setRemoveConsumer(name), Detour.TO_LEADER, timeout, answer -> name);
-        CompletableFuture<Void> done = removed.thenAccept(ignored -> {});
-        var unused = done.whenComplete((result, failure) -> removed.cancel(false));
-        return done;
+        return MappedFuture.of(removed, ignored -> null);
     }
 
     /** Returns the members that this member knows to differ from the group. */

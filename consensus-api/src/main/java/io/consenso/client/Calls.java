@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -89,7 +90,7 @@ final class Calls {
         }
 
         boolean mayHaveChanged() {
-            return sentTo.isPresent() && isChange(request);
+            return sentTo.isPresent() && ClientFrame.isChange(request);
         }
 
         void awaitConfirmation(long nowNanos) {
@@ -110,14 +111,6 @@ final class Calls {
 
     boolean isIdle() {
         return open.isEmpty();
-    }
-
-    /** Returns whether the request may change the group. */
-    static boolean isChange(ClientRequest.Builder request) {
-        return request.hasChange()
-                || request.hasTransferTo()
-                || request.hasReplaceStorage()
-                || request.hasRemoveConsumer();
     }
 
     /** Adds a request that began at {@code startNanos}. It is dropped when its future is cancelled. */

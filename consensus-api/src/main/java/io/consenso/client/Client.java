@@ -21,6 +21,7 @@ import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.remote.GroupDirectory;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.internal.wire.ReplyFrame;
 import io.consenso.runtime.proto.ClientQuery;
@@ -308,7 +309,7 @@ public final class Client implements GroupCalls, AutoCloseable {
                 calls.add(request, target, answer, nanosOf(timeout), start, nowNanos);
             }
         };
-        boolean isDroppable = !Calls.isChange(request);
+        boolean isDroppable = !ClientFrame.isChange(request);
         var unused = answer.thenApply(decode).whenComplete((value, failure) -> {
             // Only the thread that drops the call can get here outside the lane.
             if (!isDroppable || !call.future.isDone()) {

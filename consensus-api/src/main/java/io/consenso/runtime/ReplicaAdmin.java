@@ -59,8 +59,7 @@ public final class ReplicaAdmin implements GroupAdmin {
 
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
-        return call(ClientRequest.newBuilder().setRemoveConsumer(name), reply -> name)
-                .thenAccept(removed -> {});
+        return call(ClientRequest.newBuilder().setRemoveConsumer(name), reply -> null);
     }
 
     private CompletableFuture<Membership> change(Membership requested, boolean isForced) {

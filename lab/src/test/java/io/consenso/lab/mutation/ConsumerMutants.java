@@ -54,7 +54,7 @@ final class ConsumerMutants {
                                 "position-goes-back",
                                 "The position of a consumer only advances.",
                                 "ConsumerPositions",
-                                "&& before.handled().isBefore(decode(change.getHandled()))",
+                                "&& before.handled().isBefore(Place.ofStored(change.getHandled()))",
                                 "")
                         .foundBy("ConsumerPositionsTest#aLatePositionOrClaimDoesNotGoBack"),
                 mutant(

@@ -208,7 +208,7 @@ final class FeatureMutants {
                         "loss-forgotten-by-a-snapshot",
                         "A snapshot says where its events begin.",
                         "KeptEvents",
-                        "Place.of(Place.decode(feed.getKeptFrom()))",
+                        "Place.ofStored(feed.getKeptFrom())",
                         "Place.after(0)"),
                 mutant(
                         "events-not-in-snapshots",

@@ -206,12 +206,12 @@ final class Applier {
     }
 
     /** The state machine does not see the consumers, so their changes outdate no update of a primary. */
-    private void updateConsumers(Entry entry, EntryCodec.Batch batch) throws MalformedFrameException {
+    private void updateConsumers(Entry entry, EntryCodec.Batch batch) {
         if (effects != null && effects.eventCount() > 0) {
             consumers.positions().emitted(entry.index(), effects.eventCount());
         }
-        if (batch.blocks().isEmpty() && batch.version().isEmpty()) {
-            consumers.apply(entry.index(), EntryCodec.consumerChanges(entry.payload()));
+        if (!batch.consumers().isEmpty()) {
+            consumers.apply(entry.index(), batch.consumers());
         }
     }
 

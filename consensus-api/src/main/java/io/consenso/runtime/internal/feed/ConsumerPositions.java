@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.feed;
 
 import io.consenso.runtime.proto.ConsumerChange;
 import io.consenso.runtime.proto.ConsumerReport;
-import io.consenso.runtime.proto.FeedPlace;
 import io.consenso.runtime.proto.StoredConsumer;
 import io.consenso.runtime.proto.StoredConsumers;
 import java.util.List;
@@ -54,7 +53,7 @@ public final class ConsumerPositions {
         return table.entrySet().stream()
                 .map(each -> ConsumerReport.newBuilder()
                         .setName(each.getKey())
-                        .setHandled(encode(each.getValue().handled()))
+                        .setHandled(each.getValue().handled().stored())
                         .setLag(lag(each.getKey()))
                         .build())
                 .toList();
@@ -97,8 +96,9 @@ public final class ConsumerPositions {
             }
         } else if (change.getClaim()) {
             next.put(name, new Stored(change.getRunner(), before.handled(), before.createdAt(), before.waitingFrom()));
-        } else if (change.getRunner() == before.runner() && before.handled().isBefore(decode(change.getHandled()))) {
-            next.put(name, at(decode(change.getHandled()), before.runner(), before.createdAt()));
+        } else if (change.getRunner() == before.runner()
+                && before.handled().isBefore(Place.ofStored(change.getHandled()))) {
+            next.put(name, at(Place.ofStored(change.getHandled()), before.runner(), before.createdAt()));
         }
         table = next;
     }
@@ -111,11 +111,11 @@ public final class ConsumerPositions {
 
     /** Returns empty if the group has had neither consumers nor events. */
     Optional<StoredConsumers> capture() {
-        StoredConsumers.Builder all = StoredConsumers.newBuilder().setFeedEnd(encode(end));
+        StoredConsumers.Builder all = StoredConsumers.newBuilder().setFeedEnd(end.stored());
         table.forEach((name, stored) -> all.addConsumers(StoredConsumer.newBuilder()
                 .setName(name)
                 .setRunner(stored.runner())
-                .setHandled(encode(stored.handled()))
+                .setHandled(stored.handled().stored())
                 .setCreatedAt(stored.createdAt())
                 .setWaitingFrom(stored.waitingFrom())));
         return table.isEmpty() && end.equals(FIRST) ? Optional.empty() : Optional.of(all.build());
@@ -127,19 +127,13 @@ public final class ConsumerPositions {
             next.put(
                     each.getName(),
                     new Stored(
-                            each.getRunner(), decode(each.getHandled()), each.getCreatedAt(), each.getWaitingFrom()));
+                            each.getRunner(),
+                            Place.ofStored(each.getHandled()),
+                            each.getCreatedAt(),
+                            each.getWaitingFrom()));
         }
-        end = all.hasFeedEnd() ? decode(all.getFeedEnd()) : FIRST;
+        end = all.hasFeedEnd() ? Place.ofStored(all.getFeedEnd()) : FIRST;
         isAnyIdle = !next.isEmpty();
         table = next;
-    }
-
-    /** A position has no history, so it stays valid when a backup is restored together with its feed. */
-    static FeedPlace encode(Place place) {
-        return Place.encode(place.in(Optional.empty()));
-    }
-
-    private static Place decode(FeedPlace place) {
-        return new Place(place.getIndex(), place.getOrdinal());
     }
 }

@@ -87,7 +87,7 @@ final class ConsumerTurn {
         if (stage == Stage.CLAIMING) {
             change.setClaim(true);
         } else {
-            change.setHandled(ConsumerPositions.encode(unstored.getLast()));
+            change.setHandled(unstored.getLast().stored());
         }
         consumers.pending().add(change.build());
         if (isUrgent) {

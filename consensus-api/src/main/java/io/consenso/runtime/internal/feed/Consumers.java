@@ -159,10 +159,8 @@ public final class Consumers {
                 answerRemovals(change.getName(), existed);
             }
         }
-        if (!changes.isEmpty()) {
-            positionsChanged();
-            feed.ifPresent(Feed::dropReleased);
-        }
+        positionsChanged();
+        feed.ifPresent(Feed::dropReleased);
     }
 
     private void answerRemovals(String name, boolean existed) {

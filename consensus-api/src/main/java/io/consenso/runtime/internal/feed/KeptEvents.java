@@ -131,7 +131,7 @@ final class KeptEvents {
         segments.clear();
         bytes = 0;
         StoredFeed feed = header.getFeed();
-        keptFrom = header.hasFeed() ? Place.of(Place.decode(feed.getKeptFrom())) : Place.after(index);
+        keptFrom = header.hasFeed() ? Place.ofStored(feed.getKeptFrom()) : Place.after(index);
         boolean hasTimes = feed.getSegmentMillisCount() == 2 * feed.getSegmentsCount();
         for (int i = 0; i < feed.getSegmentsCount(); i++) {
             long firstMillis = hasTimes ? feed.getSegmentMillis(2 * i) : header.getTimeMillis();

@@ -27,6 +27,7 @@ public record Place(long index, int ordinal) {
         return new EventPosition(history, index, ordinal);
     }
 
+    /** Has no history, so it stays valid when a backup is restored. */
     FeedPlace stored() {
         return encode(in(Optional.empty()));
     }

@@ -13,6 +13,7 @@ import io.consenso.Status;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.ChangeRequest;
@@ -130,7 +131,7 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
             return ClientFailure.Kind.REJECTED;
         }
         // A replica that stops may have begun the change.
-        boolean isUnknown = RemoteCalls.isChange(request) && !(cause instanceof ConsensusException.NotLeader);
+        boolean isUnknown = ClientFrame.isChange(request) && !(cause instanceof ConsensusException.NotLeader);
         return isUnknown ? ClientFailure.Kind.OUTCOME_UNKNOWN : ClientFailure.Kind.UNAVAILABLE;
     }
 }

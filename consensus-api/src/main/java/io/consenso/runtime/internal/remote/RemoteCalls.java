@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.RemoteSessions;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -66,16 +67,9 @@ final class RemoteCalls {
         feedCalls = new CallLimit(FEED_CALLS_MAX, options.pendingBytesMax());
     }
 
-    static boolean isChange(ClientRequest request) {
-        return request.hasChange()
-                || request.hasTransferTo()
-                || request.hasReplaceStorage()
-                || request.hasRemoveConsumer();
-    }
-
     /** A check is logged, but it is no change: a client may repeat it. */
     static boolean needsLeader(ClientRequest request) {
-        return isChange(request) || request.hasCheck();
+        return ClientFrame.isChange(request) || request.hasCheck();
     }
 
     /**
@@ -108,7 +102,8 @@ final class RemoteCalls {
                 sessions.send(client, earlier.reply().join().toBuilder());
             }
         } else if (admit(id, call, request, frameBytes)) {
-            boolean isKept = isChange(request) && context.transport().mayAdminister(client);
+            boolean isKept =
+                    ClientFrame.isChange(request) && context.transport().mayAdminister(client);
             var unused = execute.get().thenAccept(answer -> finish(id, call, answer, isKept));
         }
     }
@@ -140,7 +135,7 @@ final class RemoteCalls {
     /** A change gets no refusal, because a repetition that is under way may still be executed. */
     private boolean refuse(Id id, ClientRequest request, boolean isOverloaded) {
         sessions.counts().refusals().increment();
-        if (!isChange(request)) {
+        if (!ClientFrame.isChange(request)) {
             sessions.send(id.client(), refusal(isOverloaded).setId(id.number()));
         }
         calls.remove(id);

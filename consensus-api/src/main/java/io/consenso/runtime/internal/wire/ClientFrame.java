@@ -8,6 +8,7 @@ import com.google.protobuf.Parser;
 import io.consenso.Bytes;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.ClientRequestOrBuilder;
 import io.consenso.spi.MalformedFrameException;
 import java.util.Optional;
 
@@ -25,6 +26,14 @@ public record ClientFrame(ClientRequest request, Bytes query) {
     /** Returns whether the frame contains commands. Copies nothing. */
     public static boolean hasCommands(Bytes frame) throws MalformedFrameException {
         return Field.find(frame, ClientRequest.COMMANDS_FIELD_NUMBER).isPresent();
+    }
+
+    /** Returns whether the request may change the group. Client and replica then take care not to execute it twice. */
+    public static boolean isChange(ClientRequestOrBuilder request) {
+        return request.hasChange()
+                || request.hasTransferTo()
+                || request.hasReplaceStorage()
+                || request.hasRemoveConsumer();
     }
 
     /** Parses a frame that has at most {@code bytesMax} bytes besides those of a query. */

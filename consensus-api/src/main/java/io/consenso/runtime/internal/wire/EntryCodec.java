@@ -38,6 +38,7 @@ public final class EntryCodec {
      * @param blocks the blocks, in order; their bytes are slices of the payload
      * @param seal the outcomes of earlier entries; may be empty
      * @param lease null if the entry does not advance the lease clock
+     * @param consumers the changes of named consumers
      */
     public record Batch(
             long timeMillis,
@@ -49,7 +50,8 @@ public final class EntryCodec {
             boolean isCheck,
             List<CommandBlock> blocks,
             Bytes seal,
-            @Nullable LeaseStamp lease) {}
+            @Nullable LeaseStamp lease,
+            List<ConsumerChange> consumers) {}
 
     /** Encodes commands for active replication. */
     public static Bytes encode(Work work) {
@@ -103,14 +105,9 @@ public final class EntryCodec {
 
     /** Returns how many bytes of a payload are changes of named consumers. */
     public static int consumerBytes(Bytes payload) throws MalformedFrameException {
-        return consumerChanges(payload).stream()
+        return decode(payload).consumers().stream()
                 .mapToInt(change -> 2 + change.getSerializedSize())
                 .sum();
-    }
-
-    /** Returns the changes of named consumers in a payload. */
-    public static List<ConsumerChange> consumerChanges(Bytes payload) throws MalformedFrameException {
-        return Headers.parse(payload, EntryHeader.parser()).header().getConsumersList();
     }
 
     private static EntryHeader.Builder header(@Nullable LeaseStamp lease) {
@@ -177,7 +174,8 @@ public final class EntryCodec {
                 header.getCheck(),
                 blocks,
                 rest.slice(position),
-                header.hasLease() ? header.getLease() : null);
+                header.hasLease() ? header.getLease() : null,
+                header.getConsumersList());
     }
 
     /** Returns how many bytes of a payload its stamp for the lease clock takes, with the tag and the length. */

@@ -147,7 +147,8 @@ final class PlainEntries {
                         false,
                         blocks,
                         payload.slice(commandsAt),
-                        null);
+                        null,
+                        List.of());
     }
 
     /** Reads the length of a message, and returns where it ends. */

@@ -30,7 +30,17 @@ final class EntryCodecTest {
         EntryCodec.Batch batch = EntryCodec.decode(EntryCodec.encode(new Work(77, seed, blocks, SEAL)));
         assertThat(batch)
                 .isEqualTo(new EntryCodec.Batch(
-                        77, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks, SEAL, null));
+                        77,
+                        seed,
+                        Style.ACTIVE,
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        blocks,
+                        SEAL,
+                        null,
+                        List.of()));
         assertThat(commands(batch.blocks().get(0)))
                 .isEqualTo(one.stream().map(Bytes::of).toList());
         assertThat(commands(batch.blocks().get(2)))
@@ -44,7 +54,17 @@ final class EntryCodecTest {
             Bytes encoded = EntryCodec.encode(style, new PreparedEntry(77, 5, 1 << 20, blocks, List.of()), SEAL);
             assertThat(EntryCodec.decode(encoded))
                     .isEqualTo(new EntryCodec.Batch(
-                            77, 5, style, 1 << 20, Optional.empty(), Optional.empty(), false, blocks, SEAL, null));
+                            77,
+                            5,
+                            style,
+                            1 << 20,
+                            Optional.empty(),
+                            Optional.empty(),
+                            false,
+                            blocks,
+                            SEAL,
+                            null,
+                            List.of()));
         }
     }
 
