@@ -18,8 +18,18 @@ import java.util.function.Function;
 record FeedCalls(Client client, Duration timeout) implements Subscriptions.Source {
     @Override
     public CompletableFuture<FeedPage> read(EventPosition from) {
+        return read(from, false);
+    }
+
+    @Override
+    public CompletableFuture<FeedPage> readAhead(EventPosition from) {
+        return read(from, true);
+    }
+
+    private CompletableFuture<FeedPage> read(EventPosition from, boolean isLarge) {
         int waitMillis = (int) Math.min(Integer.MAX_VALUE, Client.nanosOf(timeout) / 2_000_000);
-        return call(FeedRequest.newBuilder().setFrom(Place.encode(from)).setWaitMillis(waitMillis), answer -> {
+        FeedRequest.Builder request = FeedRequest.newBuilder().setFrom(Place.encode(from));
+        return call(request.setWaitMillis(waitMillis).setLarge(isLarge), answer -> {
             FeedReply reply = answer.reply().getFeed();
             EventPosition next = Place.decode(reply.getNext());
             if (reply.getLost()) {

@@ -30,6 +30,7 @@ final class EventStore {
     private final long retentionBytes;
     private final long retentionMillis;
     private final BooleanSupplier hasReaders;
+    private final Overflow.FileSource files;
     private final Burst burst;
     private final Backlog backlog;
     private long unpublishedBytes;
@@ -54,12 +55,19 @@ final class EventStore {
             Place keptFrom, List<Bytes> segments, @Nullable OlderEvents older) {}
 
     /** @param lane ends a burst */
-    EventStore(String name, ReplicaOptions options, Host host, Host.Lane lane, BooleanSupplier hasReaders) {
+    EventStore(
+            String name,
+            ReplicaOptions options,
+            Host host,
+            Host.Lane lane,
+            BooleanSupplier hasReaders,
+            Overflow.FileSource files) {
         this.name = name;
         heapBytesMax = options.feedBytesMax();
         retentionBytes = options.feedRetentionBytes();
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
+        this.files = files;
         burst = new Burst(host, lane, heapBytesMax, this::dropOverflow);
         backlog = new Backlog(name, host, options.consumerBacklogBytesMax());
         kept = new KeptEvents(heapBytesMax);
@@ -101,7 +109,7 @@ final class EventStore {
         }
         synchronized (this) {
             if (overflow == null) {
-                overflow = new Overflow(name, burst::extraBytes);
+                overflow = new Overflow(name, burst::extraBytes, files);
             }
             return overflow;
         }

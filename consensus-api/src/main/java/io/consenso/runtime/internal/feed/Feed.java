@@ -42,6 +42,7 @@ public final class Feed {
     private final EventStore store;
     private final Ancestors ancestors;
     private final PagesAhead ahead;
+    private final ReadPace pace;
 
     // Apply lane only.
     private boolean hasNews;
@@ -74,9 +75,11 @@ public final class Feed {
         this.context = context;
         this.fault = fault;
         lane = context.host().lane(context.name() + "-feed");
-        store = new EventStore(context.name(), context.options(), context.host(), lane, this::hasReaders);
+        var files = new OverflowFiles(context.storage(), context.group());
+        store = new EventStore(context.name(), context.options(), context.host(), lane, this::hasReaders, files);
         ancestors = new Ancestors(context.identity());
         ahead = new PagesAhead(context.host(), lane);
+        pace = new ReadPace(context.host()::nanoTime);
         readerUntilNanos = context.host().nanoTime();
     }
 
@@ -86,6 +89,9 @@ public final class Feed {
 
     /** Adds the events of a command with this log time. Readers get them after {@link #publish}. Apply lane. */
     public void add(long index, int firstOrdinal, List<Bytes> events, long millis) {
+        for (int i = 0; i < events.size(); i++) {
+            pace.emitted(events.get(i).length());
+        }
         store.add(index, firstOrdinal, events, millis);
         hasNews = true;
     }
@@ -93,6 +99,7 @@ public final class Feed {
     /** Lets readers have the events up to this entry. Call it when queries see the entry. Apply lane. */
     public void publish(long index) {
         store.published(index);
+        pace.published();
         if (!knowsHistory && context.identity().get().isPresent()) {
             knowsHistory = true;
             hasNews = true;
@@ -257,7 +264,7 @@ public final class Feed {
             complete(request, page(request, found.segments(), published), mayBeEmpty);
         } else if (!answerWith(ahead.take(from), request, mayBeEmpty)
                 && !request.isQueued().getAndSet(true)) {
-            onDiskLane(() -> answerFrom(older, request));
+            onDiskLane(from, () -> answerFrom(older, request));
         }
     }
 
@@ -281,7 +288,8 @@ public final class Feed {
         request.page().completeExceptionally(new EventsLostException(request.from(), oldest));
     }
 
-    private void onDiskLane(Runnable task) {
+    /** Runs a read at this place, but not before the one that is planned there is due. */
+    private void onDiskLane(Place from, Runnable task) {
         Host.Lane reading;
         synchronized (this) {
             if (diskLane == null && !hasEnded) {
@@ -289,7 +297,12 @@ public final class Feed {
             }
             reading = diskLane;
         }
-        if (reading != null) {
+        PagesAhead.Rest planned = ahead.planned(from);
+        long pauseNanos =
+                planned == null ? 0 : planned.nextReadNanos() - context.host().nanoTime();
+        if (reading != null && pauseNanos > 0) {
+            reading.after(pauseNanos, task);
+        } else if (reading != null) {
             reading.defer(task);
         }
     }
@@ -302,12 +315,17 @@ public final class Feed {
         boolean mayBeEmpty =
                 request.untilNanos() != Long.MAX_VALUE && context.host().nanoTime() - request.untilNanos() >= 0;
         Place from = Place.of(request.from());
-        try {
-            if (answerWith(older.read(from, ahead.bytesToRead(request.bytesMax())), request, mayBeEmpty)) {
+        PagesAhead.Rest read = ahead.take(from);
+        if (read == null) {
+            try {
+                read = readFrom(older, from, request.bytesMax());
+            } catch (IOError e) {
+                fault.accept(e);
                 return;
             }
-        } catch (IOError e) {
-            fault.accept(e);
+            ahead.forget(from);
+        }
+        if (answerWith(read, request, mayBeEmpty)) {
             return;
         }
         Place keptFrom = store.find(from, 0).keptFrom();
@@ -320,25 +338,56 @@ public final class Feed {
         }
     }
 
+    private PagesAhead.Rest readFrom(OlderEvents older, Place from, int pageBytes) {
+        PagesAhead.Rest planned = ahead.planned(from);
+        long dueNanos = planned == null ? context.host().nanoTime() : planned.nextReadNanos();
+        List<OlderEvents.Part> parts = older.read(from, ahead.bytesToRead(from, pageBytes));
+        long bytes = 0;
+        for (OlderEvents.Part part : parts) {
+            bytes += part.events().length();
+        }
+        return new PagesAhead.Rest(parts, pace.nextReadAt(dueNanos, bytes));
+    }
+
+    /** Reads the next page of a reader while it gets the last one. */
+    private void readAhead(Place from, int pageBytes) {
+        OlderEvents older = store.find(from, 0).older();
+        try {
+            if (older == null) {
+                ahead.forget(from);
+            } else if (ahead.planned(from) != null) {
+                ahead.fill(from, readFrom(older, from, pageBytes));
+            }
+        } catch (IOError e) {
+            fault.accept(e);
+        }
+    }
+
     /** Returns false if there are no parts. */
-    private boolean answerWith(List<OlderEvents.Part> parts, Request request, boolean mayBeEmpty) {
-        if (parts.isEmpty()) {
+    private boolean answerWith(PagesAhead.@Nullable Rest read, Request request, boolean mayBeEmpty) {
+        if (read == null || read.parts().isEmpty()) {
             return false;
         }
-        FeedPage page =
-                page(request, parts.stream().map(OlderEvents.Part::events).toList(), published());
-        if (parts.get(0).events().length()
-                > 2L * Math.max(request.bytesMax(), page.events().length())) {
+        List<Bytes> segments =
+                read.parts().stream().map(OlderEvents.Part::events).toList();
+        FeedPage page = page(request, segments, published());
+        int firstBytes = segments.get(0).length();
+        if (firstBytes > 2L * request.bytesMax()
+                && firstBytes > 2L * page.events().length()) {
             // A slice would keep the whole part in memory, once for each reader.
             page = new FeedPage(Bytes.wrap(page.events().toArray()), page.next());
         }
-        ahead.put(Place.of(page.next()), parts, request.bytesMax());
+        Place next = Place.of(page.next());
+        int pageBytes = request.bytesMax();
+        if (ahead.put(next, read, pageBytes)) {
+            onDiskLane(next, () -> readAhead(next, pageBytes));
+        }
         complete(request, page, mayBeEmpty);
         return true;
     }
 
     private static void complete(Request request, FeedPage page, boolean mayBeEmpty) {
-        if (mayBeEmpty || !page.events().isEmpty()) {
+        if (mayBeEmpty || !page.isEmpty()) {
             request.page().complete(page);
         }
     }
@@ -378,7 +427,7 @@ public final class Feed {
                 .get()
                 .filter(own -> asked.filter(own::differsFrom).isEmpty())
                 .or(() -> asked);
-        return new FeedPage(parts.size() == 1 ? parts.get(0) : Bytes.concat(parts), next.in(history));
+        return new FeedPage(parts, next.in(history));
     }
 
     /** Fails all requests, now and later. */

@@ -4,11 +4,25 @@ package io.consenso.runtime.internal.feed;
 
 import io.consenso.Bytes;
 import io.consenso.EventPosition;
+import java.util.List;
 
 /**
  * Consecutive events of a feed.
  *
- * @param events encoded as {@link EventReader} reads them; may be empty
+ * @param parts none is empty. A transport sends them without joining them first
  * @param next where the next page begins
  */
-public record FeedPage(Bytes events, EventPosition next) {}
+public record FeedPage(List<Bytes> parts, EventPosition next) {
+    public FeedPage(Bytes events, EventPosition next) {
+        this(events.isEmpty() ? List.of() : List.of(events), next);
+    }
+
+    public boolean isEmpty() {
+        return parts.isEmpty();
+    }
+
+    /** Returns the events as {@link EventReader} reads them. Copies them if there are several parts. */
+    Bytes events() {
+        return parts.size() == 1 ? parts.get(0) : Bytes.concat(parts);
+    }
+}

@@ -180,28 +180,29 @@ final class FeedSubscription implements Flow.Subscription {
     /** Returns the read of the next page, and starts it if necessary. */
     private CompletableFuture<FeedPage> read() {
         if (reading == null) {
-            reading = source.read(nextPage);
+            reading = hasPermit ? source.readAhead(nextPage) : source.read(nextPage);
             var unused = reading.whenComplete((page, thrown) -> signal());
         }
         return reading;
     }
 
     private void begin(FeedPage page) {
-        boolean isLarge = page.events().length() > LARGE_PAGE_BYTES;
+        Bytes encoded = page.events();
+        boolean isLarge = encoded.length() > LARGE_PAGE_BYTES;
         hasPermit = isLarge && aheadPermits.tryAcquire();
-        awaitsDemand = isLarge && !hasPermit && demand.get() == 0 && hasOneEvent(page);
+        awaitsDemand = isLarge && !hasPermit && demand.get() == 0 && hasOneEvent(encoded);
         if (awaitsDemand) {
             return;
         }
-        events = new EventReader(page.events());
+        events = new EventReader(encoded);
         nextPage = page.next();
         if (hasPermit) {
             var unused = read();
         }
     }
 
-    private static boolean hasOneEvent(FeedPage page) {
-        var reader = new EventReader(page.events());
+    private static boolean hasOneEvent(Bytes encoded) {
+        var reader = new EventReader(encoded);
         try {
             reader.next();
         } catch (IllegalArgumentException e) {

@@ -8,8 +8,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +28,7 @@ final class Overflow implements OlderEvents {
 
     private final String name;
     private final LongSupplier bytesMax;
+    private final FileSource source;
     private volatile @Nullable Place keptFrom;
 
     // Guarded by this.
@@ -40,12 +39,20 @@ final class Overflow implements OlderEvents {
     private int unwrittenBytes;
     private long writtenBytes;
     private long fileBytes;
+    private long fileBytesMax;
     private boolean isClosed;
 
     private record Chunk(FileChannel file, long offset, int length) {}
 
+    /** Creates files that are deleted when they are closed. */
+    interface FileSource {
+        /** @param bytes about how long the file will be */
+        FileChannel create(long bytes) throws IOException;
+    }
+
     /** @param bytesMax how much of the newest events must stay */
-    Overflow(String name, LongSupplier bytesMax) {
+    Overflow(String name, LongSupplier bytesMax, FileSource source) {
+        this.source = source;
         this.name = name;
         this.bytesMax = bytesMax;
     }
@@ -91,12 +98,9 @@ final class Overflow implements OlderEvents {
     }
 
     private void write() throws IOException {
-        if (files.isEmpty() || fileBytes >= Math.max(FILE_BYTES_MIN, writtenBytes / 4)) {
-            files.add(FileChannel.open(
-                    Files.createTempFile("consenso-events-", ".tmp"),
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.DELETE_ON_CLOSE));
+        if (files.isEmpty() || fileBytes >= fileBytesMax) {
+            fileBytesMax = Math.max(FILE_BYTES_MIN, writtenBytes / 4);
+            files.add(source.create(fileBytesMax));
             fileBytes = 0;
         }
         ByteBuffer chunk = ByteBuffer.allocate(unwrittenBytes);
@@ -150,7 +154,7 @@ final class Overflow implements OlderEvents {
     private void fail(IOException cause) {
         LOG.warn(
                 "{}: subscribers lose events, because more than feedBytesMax came at once and a temporary file has"
-                        + " failed; raise that option, or set java.io.tmpdir to a directory with space",
+                        + " failed; raise that option, or free some space on the disk of the storage",
                 name,
                 cause);
         close();

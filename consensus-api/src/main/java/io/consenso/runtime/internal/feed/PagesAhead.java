@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps what was read from disk beyond a page, until its reader asks for the next one. Each read searches many files, so
@@ -14,17 +15,28 @@ import java.util.Map;
  */
 final class PagesAhead {
     private static final int READERS_MAX = 4;
-    private static final int READ_BYTES = 1 << 20;
+
+    /** With the part that exceeds it, this fits the largest page. */
+    private static final int READ_BYTES = 960 << 10;
+
     private static final long KEPT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Host host;
     private final Host.Lane lane;
 
-    // Guarded by this.
-    private final Map<Place, Rest> rests = new HashMap<>();
+    // Guarded by this. The key is where the next page begins.
+    private final Map<Place, Slot> slots = new HashMap<>();
     private boolean isSweeping;
 
-    private record Rest(List<OlderEvents.Part> parts, long sinceNanos) {}
+    /**
+     * What a reader has not got yet of its last read.
+     *
+     * @param parts none if its next read is planned
+     * @param nextReadNanos when that read is due
+     */
+    record Rest(List<OlderEvents.Part> parts, long nextReadNanos) {}
+
+    private record Slot(Rest rest, long sinceNanos) {}
 
     PagesAhead(Host host, Host.Lane lane) {
         this.host = host;
@@ -32,33 +44,70 @@ final class PagesAhead {
     }
 
     /** Returns how much to read for a page. Half of it lets the page end with a part, which is then not read again. */
-    synchronized int bytesToRead(int pageBytes) {
-        return rests.size() < READERS_MAX ? Math.max(READ_BYTES, pageBytes) : pageBytes / 2;
+    synchronized int bytesToRead(Place from, int pageBytes) {
+        return slots.size() < READERS_MAX || slots.containsKey(from) ? READ_BYTES : pageBytes / 2;
     }
 
-    /** Keeps the parts that reach beyond the place at which the next page begins, if they fill half of it. */
-    synchronized void put(Place next, List<OlderEvents.Part> parts, int pageBytes) {
-        List<OlderEvents.Part> rest =
-                parts.stream().filter(part -> next.isBefore(part.end())).toList();
-        long bytes = rest.stream().mapToLong(part -> part.events().length()).sum();
-        if (bytes > pageBytes / 2 && rests.size() < READERS_MAX) {
-            rests.put(next, new Rest(rest, host.nanoTime()));
-            armSweep();
+    /**
+     * Keeps the parts that reach beyond the place at which the next page begins, if they fill half of it. Otherwise plans
+     * a read, if there is room for its result.
+     *
+     * @return whether the caller must read, and call {@link #fill}
+     */
+    synchronized boolean put(Place next, Rest read, int pageBytes) {
+        if (slots.size() >= READERS_MAX) {
+            return false;
+        }
+        List<OlderEvents.Part> parts = read.parts();
+        int first = parts.size();
+        long bytes = 0;
+        while (first > 0 && next.isBefore(parts.get(first - 1).end())) {
+            bytes += parts.get(--first).events().length();
+        }
+        boolean isEnough = bytes > pageBytes / 2;
+        Rest rest =
+                new Rest(isEnough ? List.copyOf(parts.subList(first, parts.size())) : List.of(), read.nextReadNanos());
+        boolean isNew = slots.putIfAbsent(next, new Slot(rest, host.nanoTime())) == null;
+        armSweep();
+        return isNew && !isEnough;
+    }
+
+    /** Returns the read that is planned at this place, or null. */
+    synchronized @Nullable Rest planned(Place from) {
+        Slot slot = slots.get(from);
+        return slot != null && slot.rest().parts().isEmpty() ? slot.rest() : null;
+    }
+
+    /** Keeps the result of a read, if that is still planned. */
+    synchronized void fill(Place from, Rest read) {
+        if (planned(from) != null && read.parts().isEmpty()) {
+            slots.remove(from);
+        } else if (planned(from) != null) {
+            slots.put(from, new Slot(read, host.nanoTime()));
         }
     }
 
-    /** Removes and returns the events for a page that begins at this place, if there are any. */
-    synchronized List<OlderEvents.Part> take(Place from) {
-        Rest rest = rests.remove(from);
-        return rest == null ? List.of() : rest.parts();
+    /** Removes and returns the events for a page that begins at this place, or returns null. */
+    synchronized @Nullable Rest take(Place from) {
+        Slot slot = slots.get(from);
+        if (slot == null || slot.rest().parts().isEmpty()) {
+            return null;
+        }
+        slots.remove(from);
+        return slot.rest();
+    }
+
+    /** Drops the plan of a read, because its reader has come first. */
+    synchronized void forget(Place from) {
+        slots.remove(from);
     }
 
     synchronized void clear() {
-        rests.clear();
+        slots.clear();
     }
 
     private void armSweep() {
-        if (!isSweeping && !rests.isEmpty()) {
+        if (!isSweeping && !slots.isEmpty()) {
             isSweeping = true;
             lane.after(KEPT_NANOS, this::sweep);
         }
@@ -66,7 +115,7 @@ final class PagesAhead {
 
     private synchronized void sweep() {
         long now = host.nanoTime();
-        rests.values().removeIf(rest -> now - rest.sinceNanos() >= KEPT_NANOS);
+        slots.values().removeIf(slot -> now - slot.sinceNanos() >= KEPT_NANOS);
         isSweeping = false;
         armSweep();
     }

@@ -38,6 +38,11 @@ public final class Subscriptions {
     public interface Source {
         /** Returns the page at a position. The request is repeated after {@code NotLeader} and {@code Overloaded}. */
         CompletableFuture<FeedPage> read(EventPosition from);
+
+        /** Does the same for one of the few subscriptions that may hold more. The page may be larger. */
+        default CompletableFuture<FeedPage> readAhead(EventPosition from) {
+            return read(from);
+        }
     }
 
     public Subscriptions(String name, Host host, Source source) {

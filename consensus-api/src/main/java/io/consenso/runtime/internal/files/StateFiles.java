@@ -84,7 +84,7 @@ public final class StateFiles {
 
     /** Creates the directories, durably, and deletes the temporary ones that a crash has left. */
     void prepare() throws IOException {
-        create(storedFiles().toAbsolutePath());
+        create(storedFiles().toAbsolutePath(), disk);
         for (Path child : children(root)) {
             String name = String.valueOf(child.getFileName());
             if (name.startsWith(LIVE) || name.startsWith(CAPTURE)) {
@@ -110,13 +110,16 @@ public final class StateFiles {
         }
     }
 
-    /** The deepest directory that exists may be one whose name a killed process has not synced. */
-    private void create(Path directory) throws IOException {
+    /**
+     * Creates an absolute directory with its parents, durably. The deepest directory that exists may be one whose name a
+     * killed process has not synced.
+     */
+    public static void create(Path directory, StateDisk disk) throws IOException {
         Path parent = directory.getParent();
         if (parent == null) {
             return;
         } else if (!Files.isDirectory(directory)) {
-            create(parent);
+            create(parent, disk);
             Files.createDirectory(directory);
         } else if (!Files.isWritable(parent) || !Files.isReadable(parent)) {
             return;

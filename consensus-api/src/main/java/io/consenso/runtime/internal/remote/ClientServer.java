@@ -30,6 +30,7 @@ import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.Location;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Transport;
@@ -291,7 +292,7 @@ public final class ClientServer implements Transport.Receiver {
         ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
-                case QUERY -> query(client, frame).thenApply(value -> answer(client, value));
+                case QUERY -> query(client, frame).thenApply(value -> answer(client, Frame.of(value)));
                 case FEED -> feed.read(request.getFeed(), value -> answer(client, value));
                 case STATUS ->
                     (request.hasForwardTo() ? members.forward(request) : admin.execute(request))
@@ -352,21 +353,21 @@ public final class ClientServer implements Transport.Receiver {
                 request,
                 (chunk, data) -> part.complete(
                         room.hasRoom(client, data.length())
-                                ? withValue(ClientReply.newBuilder().setChunk(chunk), data)
+                                ? withValue(ClientReply.newBuilder().setChunk(chunk), Frame.of(data))
                                 : new CallAnswer(RemoteCalls.refusal(false))));
         return part;
     }
 
     /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
-    private CallAnswer answer(PeerId client, Bytes value) {
-        if (sessions.fitsFrame(value)) {
-            room.requireForAnswer(client, value.length());
+    private CallAnswer answer(PeerId client, Frame value) {
+        if (sessions.fitsFrame(value.length())) {
+            room.requireForAnswer(client, (int) value.length());
         }
         return withValue(ClientReply.newBuilder(), value);
     }
 
-    private CallAnswer withValue(ClientReply.Builder reply, Bytes value) {
-        if (!sessions.fitsFrame(value)) {
+    private CallAnswer withValue(ClientReply.Builder reply, Frame value) {
+        if (!sessions.fitsFrame(value.length())) {
             throw new ConsensusException.TooLarge("the answer has " + value.length() + " bytes, more than a frame");
         }
         return new CallAnswer(reply, value);

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.remote;
 
-import io.consenso.Bytes;
 import io.consenso.EventPosition;
 import io.consenso.EventsLostException;
 import io.consenso.runtime.internal.feed.Place;
@@ -10,6 +9,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.FeedReply;
 import io.consenso.runtime.proto.FeedRequest;
+import io.consenso.spi.Frame;
 import io.consenso.spi.MemoryBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -20,14 +20,17 @@ import java.util.function.Function;
 record RemoteFeed(ReplicaContext context, ServedReplica replica) {
     private static final int PAGE_BYTES = 256 << 10;
 
-    /** If memory allows it. Under load, a round trip takes as long as a batch of commands, and a reader must gain on them. */
-    private static final int PAGE_BYTES_MAX = 1 << 20;
+    /**
+     * If the client asks for it, and memory allows it. Under load, a round trip takes as long as a batch of commands, and
+     * a reader must gain on them. A frame just above 1 MiB would take two regions of a small heap.
+     */
+    private static final int PAGE_BYTES_MAX = 1_000 << 10;
 
     /** A request of a disconnected client counts against the limit at most this long. */
     private static final long WAIT_MILLIS_MAX = 5_000;
 
     /** @param withValue returns an answer with these bytes, or throws if there is no room for them */
-    CompletableFuture<CallAnswer> read(FeedRequest request, Function<Bytes, CallAnswer> withValue) {
+    CompletableFuture<CallAnswer> read(FeedRequest request, Function<Frame, CallAnswer> withValue) {
         if (!request.hasFrom()) {
             return replica.feedEnd()
                     .thenApply(end -> new CallAnswer(ClientReply.newBuilder().setFeed(reply(end))));
@@ -35,7 +38,7 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
         long waitMillis = Math.min(WAIT_MILLIS_MAX, Integer.toUnsignedLong(request.getWaitMillis()));
         long untilNanos = context.host().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         long spareBytes = context.node().budget().bytesMax(MemoryBudget.Use.CLIENT_OUTPUT) / 8;
-        int pageBytes = (int) Math.max(PAGE_BYTES, Math.min(PAGE_BYTES_MAX, spareBytes));
+        int pageBytes = (int) Math.max(PAGE_BYTES, request.getLarge() ? Math.min(PAGE_BYTES_MAX, spareBytes) : 0);
         int bytesMax = Math.min(pageBytes, context.transport().frameBytesMax() / 2);
         return replica.readFeed(Place.decode(request.getFrom()), bytesMax, untilNanos)
                 .handle((page, failure) -> {
@@ -44,11 +47,11 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
                                 .setFeed(reply(lost.oldest()).setLost(true)));
                     } else if (failure != null) {
                         throw new CompletionException(failure);
-                    } else if (page.events().isEmpty() && !replica.health().isReady()) {
+                    } else if (page.isEmpty() && !replica.health().isReady()) {
                         // It may be cut off from the group. The client then looks for another replica.
                         return new CallAnswer(RemoteCalls.refusal(false));
                     }
-                    CallAnswer answer = withValue.apply(page.events());
+                    CallAnswer answer = withValue.apply(new Frame(page.parts()));
                     return new CallAnswer(answer.reply().setFeed(reply(page.next())), answer.value());
                 });
     }

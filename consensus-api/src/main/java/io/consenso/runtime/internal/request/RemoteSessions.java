@@ -17,6 +17,7 @@ import io.consenso.runtime.proto.ClientResult;
 import io.consenso.runtime.proto.ClientResults;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.OpenedSession;
+import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
 import java.util.List;
 import java.util.Map;
@@ -198,7 +199,7 @@ public final class RemoteSessions {
             long bytes = 0;
             for (; to < replies.size(); to++) {
                 Bytes reply = replies.get(to).bytes();
-                long more = (fitsFrame(reply) ? reply.length() : 0L) + RESULT_OVERHEAD_BYTES;
+                long more = (fitsFrame(reply.length()) ? reply.length() : 0L) + RESULT_OVERHEAD_BYTES;
                 if (to > from && bytes + more > context.options().batchBytesMax()) {
                     break;
                 }
@@ -216,7 +217,7 @@ public final class RemoteSessions {
 
     private ClientResult.Builder result(Reply reply) {
         ClientResult.Builder result = ClientResult.newBuilder().setRejected(reply.isRejection());
-        return fitsFrame(reply.bytes()) ? result.setReply(byteString(reply.bytes())) : result.setTooLong(true);
+        return fitsFrame(reply.bytes().length()) ? result.setReply(byteString(reply.bytes())) : result.setTooLong(true);
     }
 
     private static ByteString byteString(Bytes bytes) {
@@ -225,8 +226,8 @@ public final class RemoteSessions {
                 : UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer());
     }
 
-    public boolean fitsFrame(Bytes value) {
-        return value.length() <= context.transport().frameBytesMax() - REPLY_OVERHEAD_BYTES;
+    public boolean fitsFrame(long valueBytes) {
+        return valueBytes <= context.transport().frameBytesMax() - REPLY_OVERHEAD_BYTES;
     }
 
     /** Tells the clients when this replica stops accepting commands. A leader still sends results. Loop lane. */
@@ -264,12 +265,12 @@ public final class RemoteSessions {
     }
 
     public void send(PeerId client, ClientReply.Builder reply) {
-        send(client, reply, Bytes.EMPTY);
+        send(client, reply, Frame.of());
     }
 
-    public void send(PeerId client, ClientReply.Builder reply, Bytes value) {
+    public void send(PeerId client, ClientReply.Builder reply, Frame value) {
         context.identity().get().map(IdentityCodec::encode).ifPresent(reply::setIdentity);
         context.transport()
-                .send(Transport.TO_CLIENT + context.group(), client, new ReplyFrame(reply.build(), value).encode());
+                .send(Transport.TO_CLIENT + context.group(), client, ReplyFrame.encode(reply.build(), value));
     }
 }

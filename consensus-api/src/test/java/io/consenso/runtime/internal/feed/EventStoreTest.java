@@ -9,16 +9,28 @@ import io.consenso.internal.disk.MemoryRows;
 import io.consenso.internal.disk.ReservedRows.Family;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Host;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EventStoreTest {
     private final Host.Lane lane = Host.system().lane("test");
     private final MemoryRows rows = new MemoryRows();
+
+    @TempDir
+    private Path directory;
+
+    private FileChannel newFile(long bytes) throws IOException {
+        return OverflowFiles.open(Files.createTempFile(directory, "events", null));
+    }
 
     @AfterEach
     void closeLane() {
@@ -27,7 +39,8 @@ class EventStoreTest {
 
     /** Returns a store on disk with one event in each of the entries 1 to 100, at the time 0. */
     private EventStore filled(ReplicaOptions.Builder options) {
-        var store = new EventStore("test", options.feedBytesMax(1_000).build(), Host.system(), lane, () -> false);
+        var store = new EventStore(
+                "test", options.feedBytesMax(1_000).build(), Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 100; index++) {
             store.add(index, 0, List.of(Bytes.wrap(new byte[100])), 0);
@@ -80,7 +93,7 @@ class EventStoreTest {
 
     @Test
     void anOverflowKeepsTheNewestBlocksAcrossItsFiles() {
-        var overflow = new Overflow("test", () -> 20L << 20);
+        var overflow = new Overflow("test", () -> 20L << 20, this::newFile);
         for (int index = 1; index <= 50; index++) {
             byte[] events = new byte[1 << 20];
             events[events.length - 1] = (byte) index;

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.FeedReply;
+import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
 import net.jqwik.api.ForAll;
@@ -27,7 +28,9 @@ class ReplyFrameProperties {
                 rest.toBuilder().setValue(ByteString.copyFrom(value)).build().toByteArray());
 
         assertThat(ReplyFrame.parse(frame)).isEqualTo(new ReplyFrame(rest, Bytes.of(value)));
-        Bytes encoded = new ReplyFrame(rest, Bytes.of(value)).encode().toBytes();
+        Bytes whole = Bytes.of(value);
+        Frame halves = Frame.of(whole.slice(0, value.length / 2), whole.slice(value.length / 2));
+        Bytes encoded = ReplyFrame.encode(rest, halves).toBytes();
         assertThat(ClientReply.parseFrom(encoded.toArray())).isEqualTo(ClientReply.parseFrom(frame.toArray()));
         assertThatThrownBy(() -> ReplyFrame.parse(frame.slice(0, frame.length() - 1)))
                 .isInstanceOf(MalformedFrameException.class);

@@ -9,9 +9,15 @@ import io.consenso.EventPosition;
 import io.consenso.EventsLostException;
 import io.consenso.PeerId;
 import io.consenso.WaitingTimer;
+import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.internal.metrics.Metric;
+import io.consenso.spi.StateDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests large entries, restored feeds and the list of timers, with a state in the heap. */
 class HeapEffectsTest extends RemindersTest {
@@ -34,6 +40,47 @@ class HeapEffectsTest extends RemindersTest {
         assertThat(local.texts).isEqualTo(numbers(0, 1100));
         assertThat(remote.texts).isEqualTo(numbers(0, 1100));
         assertThat(metric(only, Metric.FEED_BYTES)).isBetween(1_000.0, 4_096.0);
+    }
+
+    /** Returns whether the directory of the storage is used for the events of a large entry. */
+    private boolean usesStorageForALargeEntry(Path directory, long freeBytes) {
+        prepare(1, 1);
+        cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+            @Override
+            public Optional<Path> stateDirectory(String group) {
+                return Optional.of(directory);
+            }
+
+            @Override
+            public StateDisk stateDisk() {
+                return new StateDisk() {
+                    @Override
+                    public void sync(Path path) {}
+
+                    @Override
+                    public long availableBytes() {
+                        return freeBytes;
+                    }
+                };
+            }
+        });
+        PeerId only = cluster.start().awaitLeader(SOON);
+        Recorder waiting = subscribe(only, EventPosition.FIRST);
+        execute(only, "many 0 300 1000");
+        run(100);
+
+        assertThat(waiting.texts).isEqualTo(numbers(0, 300));
+        return Files.exists(directory);
+    }
+
+    @Test
+    void theEventsOfALargeEntryWaitInTheStorage(@TempDir Path parent) {
+        assertThat(usesStorageForALargeEntry(parent.resolve("state"), 1L << 30)).isTrue();
+    }
+
+    @Test
+    void theEventsOfALargeEntryLeaveTheLastSpaceToTheLog(@TempDir Path parent) {
+        assertThat(usesStorageForALargeEntry(parent.resolve("state"), 1 << 20)).isFalse();
     }
 
     @Test

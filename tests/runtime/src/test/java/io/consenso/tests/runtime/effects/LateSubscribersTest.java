@@ -68,6 +68,28 @@ class LateSubscribersTest extends RemindersTest {
     }
 
     @Test
+    void theNextEventsAreReadBeforeTheSubscriberAsksForThem() {
+        prepare(1, 1);
+        PeerId only = cluster.host((node, host) -> new SlowReads(host)).start().awaitLeader(SOON);
+        run(1_000);
+        execute(only, "many 0 3 1000000");
+        Recorder late = subscribe(only, EventPosition.FIRST, 1);
+        node(only).run(reads.remove());
+        run(10);
+        assertThat(reads)
+                .as("the read ahead, and the request that waits for it")
+                .hasSize(2);
+
+        node(only).run(reads.remove());
+        node(only).run(() -> late.subscription.request(1));
+        reads.clear();
+        execute(only, "many 3 1 10");
+        run(10);
+
+        assertThat(late.texts).isEqualTo(numbers(0, 2));
+    }
+
+    @Test
     void aBlockedSubscriberHoldsOnlyItsPageOfALargeEntry() {
         machines = peer -> new Reminders.InHeap();
         PeerId only = start(1);
@@ -99,6 +121,21 @@ class LateSubscribersTest extends RemindersTest {
 
         assertThat(usedHeapBytes() - before).isLessThan(20L << 20);
         assertThat(late).allMatch(recorder -> recorder.texts.equals(List.of("0")));
+    }
+
+    @Test
+    void onlyAFewRemoteSubscribersHoldALargePage() {
+        PeerId only = start(1);
+        execute(only, "many 0 300 4000");
+        subscribe(REMOTE, EventPosition.FIRST, 1);
+        long before = usedHeapBytes();
+
+        List<Recorder> late = Stream.generate(() -> new Recorder(1)).limit(60).toList();
+        node(REMOTE).run(() -> late.forEach(client().typed(Reminders.SCHEMA).events(EventPosition.FIRST)::subscribe));
+        run(5_000);
+
+        assertThat(late).allMatch(recorder -> recorder.texts.equals(List.of("0")));
+        assertThat(usedHeapBytes() - before).isLessThan(30L << 20);
     }
 
     private static long usedHeapBytes() {
