@@ -46,6 +46,7 @@ final class IdleSeal implements Duty {
         if (dueAtNanos != NEVER && (isStopping || nowNanos >= dueAtNanos || (isAwaited && ordering.isDrained()))) {
             // An entry would outdate the part of a migration that is being planned.
             boolean isDone = !ordering.isHeld()
+                    && !ordering.hasProposed()
                     && apply.hasFinished(tail.lastIndex())
                     && apply.features().outcomes().seals().maySeal(apply.appliedIndex())
                     && !ordering.proposeSeal(engine, isAwaited);
@@ -69,9 +70,10 @@ final class IdleSeal implements Duty {
         return dueAtNanos == NEVER ? State.IDLE : State.BUSY;
     }
 
+    /** No seal can follow an uncommitted entry, and its commit runs the loop anyway. */
     @Override
     public long wakeAt(long nowNanos) {
-        return dueAtNanos;
+        return ordering.hasUncommitted() ? NEVER : dueAtNanos;
     }
 
     @Override

@@ -260,6 +260,15 @@ public final class Ordering {
         return entries.isFree() && unaccepted.isEmpty();
     }
 
+    /** Returns whether this run has proposed commands. They are in the log only after its poll. */
+    boolean hasProposed() {
+        return isProposed;
+    }
+
+    boolean hasUncommitted() {
+        return !inFlight.isEmpty();
+    }
+
     /** Proposes an entry without effect. */
     void proposeEmpty(Engine<?> engine) {
         propose(engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));

@@ -72,6 +72,31 @@ class ReplicaMessageCountTest extends ReplicaTest {
     }
 
     @Test
+    void noSealFollowsAnEntryThatIsProposedWhenTheSealIsDue() {
+        startOnFastLinks();
+        write(1);
+        long before = cluster.status(leader).commitIndex();
+        for (int i = 0; i < 10; i++) {
+            node(leader).pause(Duration.ofMillis(60));
+            write(1);
+        }
+        run(10);
+
+        assertThat(cluster.status(leader).commitIndex()).isEqualTo(before + 10);
+    }
+
+    @Test
+    void aSealFollowsAnEntryWhoseCommitTakesLongerThanTheWaitForTheSeal() {
+        startOnFastLinks();
+        delayMessages(60, 0);
+        write(1);
+        long index = cluster.status(leader).commitIndex();
+        run(55);
+
+        assertThat(log(leader).lastIndex()).isEqualTo(index + 1);
+    }
+
+    @Test
     void requestsOnAFollowerDoNotWaitForADelayedNotice() {
         startOnFastLinks();
         write(200);
