@@ -156,6 +156,18 @@ class ReplicaMetricsTest {
         assertThat(values("state.bytes").get(0)).isPositive();
     }
 
+    @Test
+    void aDamagedSnapshotKeepsItsSizeUnlessThatIsLost() {
+        cluster.await(cluster.checkpoint(leader), Duration.ofSeconds(5));
+        List<Double> intact = values("state.bytes");
+        cluster.node(leader).disk().damageSnapshot(cluster.name());
+        cluster.node(leader).disk().findDamage();
+        assertThat(values("state.bytes")).isEqualTo(intact);
+
+        cluster.node(leader).disk().damageSnapshotDescription(cluster.name());
+        assertThat(values("state.bytes")).containsExactly(0.0);
+    }
+
     private static final class Rejecting extends ForwardingState {
         Rejecting() {
             super(new RegisterMachine());

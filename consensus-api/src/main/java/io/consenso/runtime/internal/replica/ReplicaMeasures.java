@@ -35,7 +35,7 @@ final class ReplicaMeasures extends ReplicaFigures {
             case STATE_BYTES ->
                 parts.snapshots
                         .store()
-                        .latest()
+                        .latestEvenIfDamaged()
                         .map(SnapshotStore.Stored::length)
                         .orElse(0L)
                         .doubleValue();
