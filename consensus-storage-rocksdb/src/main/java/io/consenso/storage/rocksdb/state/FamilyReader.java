@@ -212,9 +212,17 @@ final class FamilyReader {
                 return;
             }
         }
-        if (Portion.read(db, family, latest, gap.keys(), 1, true).end() != Portion.End.STUCK) {
-            synchronized (this) {
-                gaps.remove(gap);
+        Portion portion = Portion.read(db, family, latest, gap.keys(), 1, true);
+        if (!portion.rows().isEmpty()) {
+            // These are later puts of the same write. Many deleted rows may lie behind them.
+            portion = Portion.read(db, family, latest, gap.keys(), Integer.MAX_VALUE, true);
+        } else if (portion.end() == Portion.End.STUCK) {
+            return;
+        }
+        synchronized (this) {
+            gaps.remove(gap);
+            if (portion.end() != Portion.End.OF_RANGE) {
+                gaps.add(portion.rest(gap.keys()), gap.since(), snapshots);
             }
         }
     }

@@ -88,6 +88,31 @@ class DeletedRowsTest {
         assertThat(workOfRound(restarted, use)).isLessThan(first * 3 / 2);
     }
 
+    /** A start reads the whole index if it is empty, which leaves one gap for all queues. */
+    @Test
+    void manyPutsIntoOneQueueKeepTheGapsOfTheOthers() throws IOException {
+        assertThat(workAfterRestart(9_000)).isLessThan(workAfterRestart(900) * 3 / 2);
+    }
+
+    private long workAfterRestart(int jobsBefore) throws IOException {
+        ScriptedMachine machine = builds.open(counting());
+        workOfBurst(machine, jobsBefore);
+        return workOfBurst(builds.restart(machine, counting()), 100);
+    }
+
+    private long workOfBurst(ScriptedMachine machine, int jobs) {
+        long before = work();
+        for (int i = 0; i < jobs; i++) {
+            var turn = new Turn(i % QUEUES, ++next);
+            machine.run(tables -> tables.put(JOBS, turn, (long) turn.queue()));
+        }
+        for (int i = 0; i < jobs; i++) {
+            Range<Turn, Long> queue = BY_QUEUE.where(i % QUEUES);
+            machine.run(tables -> tables.delete(JOBS, firstOf(tables, queue)));
+        }
+        return work() - before;
+    }
+
     /** Adds jobs and takes them, a few at a time. */
     private long workOfRound(ScriptedMachine machine, Use use) {
         long before = work();
