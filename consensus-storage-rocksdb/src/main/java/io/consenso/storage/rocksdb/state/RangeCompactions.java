@@ -97,9 +97,8 @@ final class RangeCompactions {
         try {
             db.compactRange(job.family(), job.lower(), job.upper(), own);
         } catch (RocksDBException | IllegalArgumentException e) {
-            // The database closes, or the family was dropped, for which RocksDB's Java API has no status. An error of
-            // the
-            // disk also fails the next capture.
+            // The database closes, or the family was dropped, for which RocksDB's Java API has no status.
+            // An error of the disk also fails the next capture.
             LOG.debug("The compaction of a deleted range has ended early", e);
         } finally {
             job.release().run();

@@ -61,8 +61,10 @@ final class StateDatabase {
     private final ReadOptions latest;
     private final WriteOptions writes;
     private final ColumnFamilies families;
-    private final Map<ReadOptions, Snapshot> snapshots = new ConcurrentHashMap<>();
-    private final Map<ReadOptions, Long> sequences = new ConcurrentHashMap<>();
+
+    /** The open snapshots, with their sequence numbers. */
+    private final Map<ReadOptions, Long> snapshots = new ConcurrentHashMap<>();
+
     private final RocksDB db;
     private final StoredRanges ranges;
     private volatile @Nullable IOException failure;
@@ -106,7 +108,7 @@ final class StateDatabase {
             db.close();
             throw t;
         }
-        ranges = new StoredRanges(db, families, latest, writes, sequences.values());
+        ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
     }
 
     static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
@@ -204,7 +206,7 @@ final class StateDatabase {
             FamilyReader reader = ranges.readerOf(handle);
             return snapshot == null
                     ? reader.read(latest, Gaps.LATEST, range, rowsMax, target)
-                    : reader.read(snapshot, Objects.requireNonNull(sequences.get(snapshot)), range, rowsMax, target);
+                    : reader.read(snapshot, Objects.requireNonNull(snapshots.get(snapshot)), range, rowsMax, target);
         });
     }
 
@@ -288,20 +290,19 @@ final class StateDatabase {
         return call(() -> {
             Snapshot snapshot = Objects.requireNonNull(db.getSnapshot(), "these options of RocksDB allow no snapshots");
             ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
-            snapshots.put(reads, snapshot);
-            sequences.put(reads, snapshot.getSequenceNumber());
+            snapshots.put(reads, snapshot.getSequenceNumber());
             families.pin(reads);
             return reads;
         });
     }
 
+    /** Does nothing the second time, but two threads must not release the same snapshot at once. */
     void release(ReadOptions reads) {
         lifecycle.readLock().lock();
         try {
-            Snapshot snapshot = snapshots.remove(reads);
-            if (snapshot != null) {
-                db.releaseSnapshot(snapshot);
-                sequences.remove(reads);
+            if (snapshots.containsKey(reads)) {
+                db.releaseSnapshot(reads.snapshot());
+                snapshots.remove(reads);
                 families.unpin(reads);
                 reads.close();
             }
