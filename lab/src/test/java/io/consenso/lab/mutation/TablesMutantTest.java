@@ -43,8 +43,8 @@ class TablesMutantTest {
             mutant(
                     "rejected-writes-kept",
                     "A command that throws leaves no change.",
-                    "RocksStateMachine",
-                    "batch().rollBack();",
+                    "OpenTables",
+                    "batch.rollBack();",
                     ""),
             mutant(
                     "get-misses-pending-writes",

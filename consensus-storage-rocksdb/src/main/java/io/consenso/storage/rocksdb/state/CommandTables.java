@@ -15,8 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The tables during one command or callback. */
 final class CommandTables implements Tables, Indexes.Rows {
-    /** The most rows that a range deletes one by one. It decides about rejections, so all builds need the same. */
-    private static final int INDEXED_RANGE_ROWS_MAX = 10_000;
+    // These limits decide about writes and rejections, so all builds need the same.
+    private static final int INDEX_RANGE_ROWS_MAX = 10_000;
+
+    /** A small range of a table is deleted row by row, because stale entries need a sweep of each whole index. */
+    private static final int SMALL_RANGE_ROWS_MAX = 1_000;
+
+    private static final long SMALL_RANGE_BYTES_MAX = 1 << 20;
 
     private final StateDatabase database;
     private final IndexedBatch batch;
@@ -65,6 +70,15 @@ final class CommandTables implements Tables, Indexes.Rows {
     }
 
     @Override
+    public void passed(TableIndex<?, ?, ?> index, KeyRange entries) {
+        batch.deleteSaved(index.family(), entries);
+        if (!batch.hasUnsaved(index.table().name())) {
+            // A rejection undoes the deletion, and a take from an empty queue is often rejected.
+            indexes.stale().report(index, entries, indexes.stale().puts());
+        }
+    }
+
+    @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
         write(table, table.encodeKey(key), table.encodeValue(value));
     }
@@ -88,6 +102,9 @@ final class CommandTables implements Tables, Indexes.Rows {
         for (int i = 0; i < changes.size(); i++) {
             Indexes.Change change = changes.get(i);
             store(change.family(), change.entry().key, change.entry().value);
+            if (change.entry().value != null) {
+                indexes.stale().followPut(change);
+            }
         }
     }
 
@@ -108,39 +125,57 @@ final class CommandTables implements Tables, Indexes.Rows {
     public <K, V> void deleteRange(Range<K, V> range) {
         requireOwner();
         String table = database.familyOf(range.table());
+        TableIndex<?, K, V> index = range.index();
         KeyRange keys = range.keys();
         List<TableIndex<?, ?, ?>> ofTable = indexes.of(table);
-        if (range.index() != null || !(ofTable.isEmpty() || keys.covers(KeyRange.ALL))) {
-            keysOf(range).forEach(key -> write(range.table(), key, null));
+        boolean leavesEntries = !ofTable.isEmpty() && !keys.covers(KeyRange.ALL);
+        List<byte[]> rows = index != null ? keysIn(index, keys) : leavesEntries ? keysIfFew(table, keys) : null;
+        if (rows != null) {
+            rows.forEach(key -> write(range.table(), key, null));
         } else if (!keys.isEmpty()) {
             database.requireRangeDeletion(table);
             requireRoom((1 + ofTable.size()) * IndexedBatch.size(keys.lower, keys.upper));
             erase(table, keys);
-            ofTable.forEach(index -> erase(index.family(), keys));
+            for (TableIndex<?, ?, ?> next : ofTable) {
+                if (leavesEntries) {
+                    indexes.stale().followDeletion(next, keys);
+                } else {
+                    erase(next.family(), keys);
+                }
+            }
         }
     }
 
-    private List<byte[]> keysOf(Range<?, ?> range) {
-        TableIndex<?, ?, ?> index = range.index();
-        if (index != null) {
-            indexes.requireReadable(index);
+    /** The earlier writes count, so that many small ranges do not exceed the limit of a command either. */
+    private @Nullable List<byte[]> keysIfFew(String table, KeyRange range) {
+        List<byte[]> keys = new ArrayList<>();
+        long bytes = batch.unsavedBytes();
+        for (Iterator<Map.Entry<byte[], byte[]>> found = rows(table, range).iterator(); found.hasNext(); ) {
+            Map.Entry<byte[], byte[]> row = found.next();
+            keys.add(row.getKey());
+            bytes += IndexedBatch.size(row.getKey(), row.getValue());
+            if (keys.size() > SMALL_RANGE_ROWS_MAX || bytes > SMALL_RANGE_BYTES_MAX) {
+                return null;
+            }
         }
+        return keys;
+    }
+
+    /** The rows of a range of an index lie anywhere in the table. */
+    private <K, V> List<byte[]> keysIn(TableIndex<?, K, V> index, KeyRange range) {
+        indexes.requireReadable(index);
         List<byte[]> keys = new ArrayList<>();
         long bytes = 0;
-        for (Iterator<Map.Entry<byte[], byte[]>> found =
-                        rows(range.family(), range.keys()).iterator();
-                found.hasNext(); ) {
-            Map.Entry<byte[], byte[]> next = found.next();
-            byte[] key = index == null ? next.getKey() : next.getValue();
-            keys.add(key);
-            bytes += IndexedBatch.size(
-                    key, index == null ? next.getValue() : get(range.table().name(), key));
-            if (keys.size() > INDEXED_RANGE_ROWS_MAX || bytes > COMMAND_BYTES_MAX) {
+        for (Iterator<IndexScan.Found<K, V>> found = IndexScan.of(this, index, range).iterator(); found.hasNext(); ) {
+            IndexScan.Found<K, V> row = found.next();
+            keys.add(row.key());
+            bytes += row.bytes();
+            if (keys.size() > INDEX_RANGE_ROWS_MAX || bytes > COMMAND_BYTES_MAX) {
                 throw new ConsensusException.Rejected(
                         "RANGE_TOO_LARGE",
-                        range.table() + " has indexes, so a part of it can be deleted only up to "
-                                + INDEXED_RANGE_ROWS_MAX + " rows and " + COMMAND_BYTES_MAX
-                                + " bytes; delete the whole table, or fewer rows in each command");
+                        "a range of the index " + index + " can be deleted only up to " + INDEX_RANGE_ROWS_MAX
+                                + " rows and " + COMMAND_BYTES_MAX
+                                + " bytes; delete a range of the table, or fewer rows in each command");
             }
         }
         return keys;

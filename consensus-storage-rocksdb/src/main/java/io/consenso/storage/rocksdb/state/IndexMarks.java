@@ -104,8 +104,12 @@ final class IndexMarks {
         set(index.family(), index.definition());
     }
 
-    /** Compares both ends of a table and of its index, which finds most changes of the functions. */
-    boolean matchesSample(TableIndex<?, ?, ?> index) {
+    /**
+     * Compares both ends of a table and of its index, which finds most changes of the functions.
+     *
+     * @param deleted the keys of the table whose entries may be stale
+     */
+    boolean matchesSample(TableIndex<?, ?, ?> index, KeyRange deleted) {
         String table = index.table().name();
         for (KeyRange end : List.of(KeyRange.ALL, KeyRange.ALL.descending())) {
             boolean hasEntries = batch.scan(table, end).limit(SAMPLE_ROWS).allMatch(row -> {
@@ -113,8 +117,8 @@ final class IndexMarks {
                 return entry == null || Arrays.equals(batch.get(index.family(), entry), row.getKey());
             });
             boolean hasRows = batch.scan(index.family(), end).limit(SAMPLE_ROWS).allMatch(entry -> {
-                byte[] value = batch.get(table, entry.getValue());
-                return value != null && Arrays.equals(index.entryOf(entry.getValue(), value), entry.getKey());
+                byte[] key = entry.getValue();
+                return deleted.contains(key) || index.gives(entry.getKey(), key, batch.get(table, key));
             });
             if (!hasEntries || !hasRows) {
                 return false;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,6 +32,10 @@ final class IndexedBatch {
     private final Map<String, BufferedRows> saved = new HashMap<>();
     private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
     private final Map<String, Gaps> deleted = new HashMap<>();
+
+    /** The families with {@link #unsaved} writes, so that a command does not pay for all others. */
+    private final List<String> written = new ArrayList<>();
+
     private long savedBytes;
     private long unsavedBytes;
     private boolean expectsMigration;
@@ -99,7 +104,7 @@ final class IndexedBatch {
         return ranges != null && ranges.find(key) != null;
     }
 
-    /** Returns the ranges that were deleted after the save point. All {@link #unsaved} writes in them came later. */
+    /** Returns the ranges that were deleted after the save point. The {@link #unsaved} writes in them still count. */
     List<KeyRange> deletedRanges(String family) {
         Gaps ranges = deleted.get(family);
         return ranges == null
@@ -110,6 +115,10 @@ final class IndexedBatch {
     /** Returns the writes after the save point. See {@link #isDeletion}. */
     NavigableMap<byte[], byte[]> unsaved(String family) {
         return unsaved.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
+    }
+
+    boolean hasUnsaved(String family) {
+        return written.contains(family) || deleted.containsKey(family);
     }
 
     byte @Nullable [] get(String family, byte[] key) {
@@ -129,17 +138,31 @@ final class IndexedBatch {
 
     /** Adds a write. Without a value, it deletes the key. */
     void put(String family, byte[] key, byte @Nullable [] value) {
-        unsaved(family).put(key, value == null ? DELETION : value);
+        putUncounted(family, key, value);
         unsavedBytes += size(key, value);
+    }
+
+    /** Adds a write that may differ between replicas, and so must not count towards the limit of a command. */
+    void putUncounted(String family, byte[] key, byte @Nullable [] value) {
+        NavigableMap<byte[], byte[]> rows = unsaved(family);
+        if (rows.isEmpty() && !written.contains(family)) {
+            written.add(family);
+        }
+        rows.put(key, value == null ? DELETION : value);
     }
 
     /** Deletes the keys of a range, in a time that does not depend on their number. */
     void deleteRange(String family, KeyRange range) {
         if (!range.isEmpty()) {
             range.partOf(unsaved(family)).clear();
-            deleted.computeIfAbsent(family, name -> new Gaps()).add(range, 0, List.of());
+            deleteSaved(family, range);
             unsavedBytes += size(range.lower, range.upper);
         }
+    }
+
+    /** Deletes the keys of a range that were written before the save point. Uncounted, like {@link #putUncounted}. */
+    void deleteSaved(String family, KeyRange range) {
+        deleted.computeIfAbsent(family, name -> new Gaps()).add(range, 0, List.of());
     }
 
     static long size(byte[] key, byte @Nullable [] value) {
@@ -155,7 +178,9 @@ final class IndexedBatch {
         if (!deleted.isEmpty()) {
             deleted.keySet().forEach(this::saveDeletedRanges);
         }
-        unsaved.forEach((family, rows) -> rows.forEach((key, value) -> save(family, key, value)));
+        for (int i = 0; i < written.size(); i++) {
+            save(written.get(i));
+        }
         rollBack();
         if (savedBytes >= database.bufferBytes() / (expectsMigration ? SMALL_BUFFER_DIVISOR : 1)) {
             write();
@@ -167,19 +192,23 @@ final class IndexedBatch {
         deletedRanges(family).forEach(range -> database.deleteRange(family, range));
     }
 
-    private void save(String family, byte[] key, byte[] value) {
-        var row = new Row(key, isDeletion(value) ? null : value);
-        saved.computeIfAbsent(family, name -> new BufferedRows()).add(row);
-        savedBytes += row.heapBytes();
+    private void save(String family) {
+        unsaved(family).forEach((key, value) -> {
+            var row = new Row(key, isDeletion(value) ? null : value);
+            saved.computeIfAbsent(family, name -> new BufferedRows()).add(row);
+            savedBytes += row.heapBytes();
+        });
     }
 
     /** Undoes the writes after the save point. */
     void rollBack() {
-        if (unsavedBytes > 0) {
-            unsaved.values().forEach(Map::clear);
-            deleted.clear();
-            unsavedBytes = 0;
+        while (!written.isEmpty()) {
+            unsaved(written.remove(written.size() - 1)).clear();
         }
+        if (!deleted.isEmpty()) {
+            deleted.clear();
+        }
+        unsavedBytes = 0;
     }
 
     /** Forgets the saved writes to a column family. */

@@ -13,19 +13,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The indexes of one version of the group. Computes their changes, and finds rows through them. Immutable. */
+/** The indexes of one version of the group. Computes their changes, and finds rows through them. */
 final class Indexes {
     private final IndexPlan plan;
     private final int version;
     private final List<TableIndex<?, ?, ?>> all;
     private final Map<String, List<TableIndex<?, ?, ?>>> byTable = new HashMap<>();
     private final Set<TableIndex<?, ?, ?>> incomplete;
+    private final StaleEntries stale;
 
     /** The stored rows that a command or a view sees. */
     interface Rows {
         byte @Nullable [] get(String family, byte[] key);
 
         Stream<Map.Entry<byte[], byte[]>> rows(String family, KeyRange range);
+
+        /** Receives a range of an index in which a scan has just passed many stale entries, and found no other. */
+        void passed(TableIndex<?, ?, ?> index, KeyRange entries);
     }
 
     /** A write to an index. */
@@ -37,12 +41,17 @@ final class Indexes {
         this.version = version;
         all = plan.indexesOf(version);
         incomplete = new IndexMarks(batch).keepOnly(all);
+        stale = new StaleEntries(batch, all);
         for (TableIndex<?, ?, ?> index : all) {
             byTable.computeIfAbsent(index.table().name(), table -> new ArrayList<>())
                     .add(index);
             // Otherwise a command would wait for the new column family.
             database.write(index.family(), List.of());
         }
+    }
+
+    StaleEntries stale() {
+        return stale;
     }
 
     boolean isEmpty() {
@@ -53,7 +62,7 @@ final class Indexes {
     void requireUsable(IndexedBatch batch) {
         for (TableIndex<?, ?, ?> index : all) {
             requireComplete(index);
-            if (!new IndexMarks(batch).matchesSample(index)) {
+            if (!new IndexMarks(batch).matchesSample(index, stale.deletedKeys(index))) {
                 throw changed(index);
             }
         }
@@ -62,18 +71,19 @@ final class Indexes {
     private void requireComplete(TableIndex<?, ?, ?> index) {
         if (incomplete.contains(index)) {
             throw new IllegalStateException("the index " + index + " lacks rows of its table, because it is new or has"
-                    + " other fields; declare MigrationStep.index for a version above " + version);
+                    + " other fields, and no migration in the log has filled it; declare MigrationStep.index for a"
+                    + " version above " + version);
         }
     }
 
-    private static IllegalStateException changed(TableIndex<?, ?, ?> index) {
+    static IllegalStateException changed(TableIndex<?, ?, ?> index) {
         return new IllegalStateException("the entries of the index " + index + " do not fit the functions of this"
                 + " build; keep the former ones, and fill a new index with MigrationStep.index");
     }
 
     /** Returns the indexes that a write to this table must change. */
     List<TableIndex<?, ?, ?>> of(String table) {
-        return byTable.getOrDefault(table, List.of());
+        return all.isEmpty() ? List.of() : byTable.getOrDefault(table, List.of());
     }
 
     /** Returns what a write to a table changes in its indexes. Rejects a duplicate, and writes nothing. */
@@ -97,7 +107,7 @@ final class Indexes {
                 changes.add(new Change(index.family(), new Row(gone, null)));
             }
             if (added != null) {
-                if (index.isUnique() && batch.get(index.family(), added) != null) {
+                if (index.isUnique() && isTaken(batch, index, added)) {
                     throw new ConsensusException.Rejected(
                             "DUPLICATE_KEY", "another row has the same key in the unique index " + index);
                 }
@@ -105,6 +115,11 @@ final class Indexes {
             }
         }
         return changes;
+    }
+
+    private static boolean isTaken(IndexedBatch batch, TableIndex<?, ?, ?> index, byte[] entry) {
+        byte[] owner = batch.get(index.family(), entry);
+        return owner != null && index.gives(entry, owner, batch.get(index.table().name(), owner));
     }
 
     /** Decodes a row once for all indexes of its table. */
@@ -135,8 +150,7 @@ final class Indexes {
             return stored.rows(range.family(), range.keys()).map(range.table()::decode);
         }
         requireReadable(index);
-        return stored.rows(index.family(), range.keys())
-                .map(entry -> rowOf(stored, index, entry.getKey(), entry.getValue()));
+        return IndexScan.of(stored, index, range.keys()).map(IndexScan.Found::row);
     }
 
     /** Returns the value of the first row with a key in an index. */
@@ -146,20 +160,8 @@ final class Indexes {
             return scan(stored, range).findFirst().map(Map.Entry::getValue);
         }
         requireReadable(index);
-        byte[] entry = range.keys().lower;
-        byte[] found = stored.get(index.family(), entry);
-        return found == null
-                ? Optional.empty()
-                : Optional.of(rowOf(stored, index, entry, found).getValue());
-    }
-
-    private static <K, V> Map.Entry<K, V> rowOf(Rows stored, TableIndex<?, K, V> index, byte[] entry, byte[] key) {
-        byte[] value = stored.get(index.table().name(), key);
-        Map.Entry<K, V> row = value == null ? null : index.table().decode(Map.entry(key, value));
-        if (row == null || !Arrays.equals(index.entryOf(key, row), entry)) {
-            throw changed(index);
-        }
-        return row;
+        return IndexScan.get(stored, index, range.keys().lower)
+                .map(found -> found.row().getValue());
     }
 
     void requireReadable(TableIndex<?, ?, ?> index) {

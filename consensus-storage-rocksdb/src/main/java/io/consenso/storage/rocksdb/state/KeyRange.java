@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A range of encoded keys, and the direction in which it is read. Immutable. */
 final class KeyRange {
     static final KeyRange ALL = new KeyRange(new byte[0], null, false);
+    static final KeyRange NONE = ALL.until(new byte[0]);
 
     /** Inclusive. */
     final byte[] lower;
@@ -85,6 +86,13 @@ final class KeyRange {
     /** Returns the keys that another range has, too. */
     KeyRange within(KeyRange other) {
         return other.upper == null ? from(other.lower) : from(other.lower).until(other.upper);
+    }
+
+    /** Returns the smallest range that has the keys of both. */
+    KeyRange span(KeyRange other) {
+        boolean endsLast = upper == null || (other.upper != null && Arrays.compareUnsigned(upper, other.upper) > 0);
+        return between(
+                Arrays.compareUnsigned(lower, other.lower) < 0 ? lower : other.lower, endsLast ? upper : other.upper);
     }
 
     /** Returns the range that has each of these keys behind a prefix. */

@@ -19,12 +19,16 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
     private static final int CONVERTS = 1;
     private static final int INDEXES = 2;
 
+    /** Added to the first two kinds if the layout of the keys follows. */
+    private static final int WITH_KEYS = 4;
+
     /**
      * A step that reads the source, and writes the shadow of the target.
      *
      * @param definition empty unless the target is an index
+     * @param keys the {@link Table#keyLayout} of the target
      */
-    record Pass(String source, String target, boolean keepsKeys, String definition) {
+    record Pass(String source, String target, boolean keepsKeys, String definition, String keys) {
         boolean fillsIndex() {
             return !definition.isEmpty();
         }
@@ -47,7 +51,8 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
                         source.name(),
                         step.target().name(),
                         step.keepsKeys(),
-                        index == null ? "" : index.definition()));
+                        index == null ? "" : index.definition(),
+ step.target().keyLayout()));
             }
         }
         return new MigrationLayout(version, passes, drops);
@@ -59,8 +64,10 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
             out.text(pass.source()).text(pass.target());
             if (pass.fillsIndex()) {
                 out.number(INDEXES).text(pass.definition());
-            } else {
+            } else if (pass.keys().isEmpty()) {
                 out.number(pass.keepsKeys() ? CONVERTS : FILLS);
+            } else {
+                out.number(WITH_KEYS + (pass.keepsKeys() ? CONVERTS : FILLS)).text(pass.keys());
             }
         }
         out.number(drops.size());
@@ -75,7 +82,9 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
             String source = Fields.readTableName(in);
             String target = Fields.readTableName(in);
             int kind = Fields.readInt(in);
-            passes.add(new Pass(source, target, kind == CONVERTS, kind == INDEXES ? Fields.readText(in) : ""));
+            String definition = kind == INDEXES ? Fields.readText(in) : "";
+            String keys = kind >= WITH_KEYS ? Fields.readText(in) : "";
+            passes.add(new Pass(source, target, kind % WITH_KEYS == CONVERTS, definition, keys));
         }
         List<String> drops = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {

@@ -170,6 +170,10 @@ public final class MigrationStep {
         return steps.stream().collect(Collectors.groupingBy(step -> step.version));
     }
 
+    int version() {
+        return version;
+    }
+
     /** Null if the step drops its target. */
     @Nullable
     Table<?, ?> source() {

@@ -20,9 +20,14 @@ final class PlainTables {
         }
     }
 
-    void requireScan(String family, KeyRange range) {
+    boolean canScan(String family, KeyRange range) {
         Boolean isPrefixed = hasPrefixes.get(family);
-        if (isPrefixed != null && (isPrefixed || range.isDescending)) {
+        return isPrefixed == null || !(isPrefixed || range.isDescending);
+    }
+
+    void requireScan(String family, KeyRange range) {
+        if (!canScan(family, range)) {
+            boolean isPrefixed = hasPrefixes.getOrDefault(family, false);
             throw refusal(family, isPrefixed ? "scan it with a prefix extractor" : "scan it in descending order");
         }
     }

@@ -15,7 +15,6 @@ import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
-import java.io.BufferedInputStream;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,21 +59,13 @@ import org.rocksdb.DBOptions;
  */
 public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C, Q, R, E>
         implements DiskStateMachine, ViewableState {
-    private static final byte[] VERSION = {'v'};
-
     private final Map<String, Table<?, ?>> declared = new HashMap<>();
     private final List<TableIndex<?, ?, ?>> declaredIndexes;
     private final MigratingState migrating = new Migrating();
-    private volatile @Nullable StateDatabase database;
-    private @Nullable IndexedBatch batch;
+    private volatile @Nullable OpenTables open;
     private @Nullable CommandTables current;
-    private @Nullable RunningMigration migration;
     private @Nullable IndexPlan plan;
-    private @Nullable Indexes indexes;
     private boolean isMigratingAsked;
-
-    /** The version that the database has reached. */
-    private int version = 1;
 
     /** The version that the replica has announced last, which a stream does not contain. */
     private int announcedVersion = 1;
@@ -203,7 +194,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     /** Throws {@link IllegalStateException} if another replica has this state machine open. */
     @Override
     public final void attach(Effects attached) {
-        if (database != null) {
+        if (open != null) {
             throw new IllegalStateException(
                     "another replica uses this " + getClass().getName() + "; create one for each replica");
         }
@@ -214,13 +205,14 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public final Bytes apply(Command command) {
         lastIndex = command.index();
-        CommandTables tables = begin();
+        OpenTables state = state();
+        CommandTables tables = begin(state);
         try {
             Bytes reply = super.apply(command);
-            save();
+            state.save();
             return reply;
         } finally {
-            end(tables);
+            end(state, tables);
         }
     }
 
@@ -241,7 +233,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
             return answer(query, view);
         } finally {
             view.release();
-            database().requireIntact();
+            view.requireIntact();
         }
     }
 
@@ -258,23 +250,18 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public final void versionRaised(int raised) {
         announcedVersion = raised;
-        if (database != null && raised > version) {
-            requireMigrated(raised);
-            indexes = new Indexes(plan(), raised, database(), batch());
-            change(tables -> versionRaised(raised, tables));
-            storeVersion(raised);
+        OpenTables state = open;
+        if (state != null && raised > state.version()) {
+            requireMigrated(state.version(), raised);
+            state.raise(raised, () -> change(tables -> versionRaised(raised, tables)));
         }
     }
 
-    private void requireMigrated(int raised) {
-        if (!isMigratingAsked && steps().keySet().stream().anyMatch(to -> to > version && to <= raised)) {
+    private void requireMigrated(int version, int raised) {
+        if (!isMigratingAsked && plan().steps().keySet().stream().anyMatch(to -> to > version && to <= raised)) {
             throw new IllegalStateException("the steps of " + getClass().getName()
                     + " have not run; a state that wraps it must offer its MigratingState through feature()");
         }
-    }
-
-    private Map<Integer, List<MigrationStep>> steps() {
-        return plan().steps();
     }
 
     private IndexPlan plan() {
@@ -288,10 +275,10 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public <T> Optional<T> feature(Class<T> type) {
         if (type == MetricSource.class) {
-            MetricSource metrics = metric -> {
-                StateDatabase open = database;
-                return (open == null ? DatabaseMetrics.CLOSED : open.metrics()).read(metric);
-            };
+            MetricSource metrics = metric -> database()
+                    .map(StateDatabase::metrics)
+                    .orElse(DatabaseMetrics.CLOSED)
+                    .read(metric);
             return Optional.of(type.cast(metrics));
         } else if (type != MigratingState.class) {
             return super.feature(type);
@@ -300,52 +287,38 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         return Optional.of(type.cast(migrating));
     }
 
-    private void storeVersion(int reached) {
-        version = reached;
-        batch().put(StateDatabase.OWN_FAMILY, VERSION, Bytes.ofLong(reached).toArray());
-        batch().save();
-    }
-
     private void change(Consumer<Tables> change) {
-        CommandTables tables = begin();
+        OpenTables state = state();
+        CommandTables tables = begin(state);
         try {
             change.accept(tables);
-            save();
+            state.save();
         } finally {
-            end(tables);
+            end(state, tables);
         }
     }
 
-    private void save() {
-        if (migration != null) {
-            migration.followCommand();
-        }
-        batch().save();
-    }
-
-    private CommandTables begin() {
+    private CommandTables begin(OpenTables state) {
         // Below that version, some members may run another state machine, which adds no writes to its digest.
-        boolean isDigested = version >= directoriesFrom();
-        current = new CommandTables(database(), batch(), opened(indexes), version, isDigested ? effects() : null);
+        current = state.begin(state.version() >= directoriesFrom() ? effects() : null);
         return current;
     }
 
-    private void end(CommandTables tables) {
+    private void end(OpenTables state, CommandTables tables) {
         tables.end();
         current = null;
-        batch().rollBack();
-        database().requireIntact();
+        state.end();
     }
 
     @Override
     public final Optional<IOException> diskError() {
-        StateDatabase open = database;
-        return open == null ? Optional.empty() : open.failure();
+        OpenTables state = open;
+        return state == null ? Optional.empty() : state.database().failure();
     }
 
     @Override
     public final void entryApplied() {
-        database().requireIntact();
+        state().entryApplied();
     }
 
     @Override
@@ -357,61 +330,36 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         if (current != null) {
             throw new IllegalStateException("a command cannot run a query; read its tables instead");
         }
-        batch().write();
-        return new SnapshotView(
-                database(),
-                opened(indexes),
-                index,
-                version,
-                (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));
+        return state().view(index, (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));
     }
 
     @Override
     public final void open(Path live) throws IOException {
         close();
-        Map<Integer, List<MigrationStep>> all = steps();
-        StateDatabase opened = StateDatabase.open(live, declared, this);
-        var writes = new IndexedBatch(opened);
+        IndexPlan checked = plan();
+        StateDatabase database = StateDatabase.open(live, declared, this);
         try {
-            if (!opened.resume()) {
-                new IndexMarks(writes).revokeAll();
-            }
-            migration = RunningMigration.load(opened, writes);
-            byte[] stored = opened.get(null, StateDatabase.OWN_FAMILY, VERSION);
-            version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
-            indexes = new Indexes(plan(), version, opened, writes);
-            indexes.requireUsable(writes);
-            if (migration == null) {
-                all.keySet().stream()
-                        .filter(to -> to > version)
-                        .min(Integer::compare)
-                        .ifPresent(to -> Rehearsal.run(opened, writes, to, all.getOrDefault(to, List.of())));
-            }
+            open = new OpenTables(database, declared.values(), checked);
         } catch (IOError e) {
-            opened.close();
+            database.close();
             throw new IOException(e.getMessage(), e);
         } catch (Throwable t) {
-            opened.close();
+            database.close();
             throw t;
         }
-        database = opened;
-        batch = writes;
         lastIndex = 0;
-        RowOffers.offer(
-                live,
-                new ReservedFamilies(() -> Optional.ofNullable(database), this::batch, () -> takeView(lastIndex)));
+        RowOffers.offer(live, new ReservedFamilies(this::database, () -> state().batch(), () -> takeView(lastIndex)));
     }
 
     @Override
     public final boolean prepareCapture() {
-        batch().write();
-        return database().beginFlush();
+        state().batch().write();
+        return state().database().beginFlush();
     }
 
     @Override
     public final void capture(Path target) {
-        batch().write();
-        database().capture(target, !opened(indexes).isEmpty());
+        state().capture(target);
     }
 
     @Override
@@ -427,7 +375,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public final Snapshot snapshot() {
         SnapshotView view = takeView(lastIndex);
-        boolean isMigrating = migration != null;
+        boolean isMigrating = state().isMigrating();
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
@@ -451,61 +399,27 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     @Override
     public final void restore(InputStream in) throws IOException {
-        RunningMigration.discard(database(), batch());
-        InputStream stream = in.markSupported() ? in : new BufferedInputStream(in);
-        deleteAllRows();
-        indexes = new Indexes(plan(), announcedVersion, database(), batch());
-        var loader = new StreamImport(batch(), indexes);
-        try {
-            if (RowStream.isOfMigration(stream)) {
-                RowStream.read(stream, loader);
-            } else {
-                readSnapshot(stream, loader);
-            }
-        } finally {
-            loader.end();
-        }
-        migration = RunningMigration.load(database(), batch());
-        storeVersion(announcedVersion);
-        batch().write();
-    }
-
-    private void deleteAllRows() {
-        SnapshotView before = takeView(lastIndex);
-        try {
-            before.familyNames().forEach(table -> batch().deleteRange(table, KeyRange.ALL));
-        } finally {
-            before.release();
-        }
-        new IndexMarks(batch()).revokeAll();
-        batch().save();
+        state().restore(in, announcedVersion, this::readSnapshot);
     }
 
     @Override
     public final void close() {
-        if (database != null) {
-            database.close();
-            database = null;
-            batch = null;
-            migration = null;
-        }
+        database().ifPresent(StateDatabase::close);
+        open = null;
     }
 
-    private StateDatabase database() {
-        return opened(database);
+    private Optional<StateDatabase> database() {
+        return Optional.ofNullable(open).map(OpenTables::database);
     }
 
-    private IndexedBatch batch() {
-        return opened(batch);
-    }
-
-    private <T> T opened(@Nullable T part) {
-        if (part == null) {
+    private OpenTables state() {
+        OpenTables state = open;
+        if (state == null) {
             // An exception would count as the reply of a command.
             throw new IOError(new IOException(getClass().getName()
                     + " is not open; a state that wraps it must offer its DiskState through feature()"));
         }
-        return part;
+        return state;
     }
 
     /** An object of its own, because the inherited type {@code Part} would hide that name in each subclass. */
@@ -513,22 +427,17 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         /** Throws {@link IllegalArgumentException} if the steps contradict each other or the constructor. */
         @Override
         public Set<Integer> migrationVersions() {
-            return Set.copyOf(steps().keySet());
+            return Set.copyOf(plan().steps().keySet());
         }
 
         @Override
         public Part planPart(int to, int rowsMax) {
-            try {
-                return new PartBuilder(database(), batch(), to, steps().getOrDefault(to, List.of()), rowsMax)
-                        .build(migration);
-            } finally {
-                database().requireIntact();
-            }
+            return state().planPart(to, rowsMax);
         }
 
         @Override
         public void applyPart(int to, Bytes changes) {
-            migration = RunningMigration.apply(migration, database(), batch(), changes, effects()::digestRow);
+            state().applyPart(changes, effects()::digestRow);
         }
     }
 }

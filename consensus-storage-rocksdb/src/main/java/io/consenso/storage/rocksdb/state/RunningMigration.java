@@ -165,6 +165,7 @@ final class RunningMigration {
 
     private void finish() {
         new IndexMarks(batch).follow(layout);
+        new KeyMarks(database, batch).follow(layout);
         batch.save();
         batch.setExpectsMigration(false);
         batch.discard(ColumnFamilies.WORK);

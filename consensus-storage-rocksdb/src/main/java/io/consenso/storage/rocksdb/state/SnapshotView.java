@@ -30,6 +30,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
     private final int version;
     private final BiFunction<Bytes, TableView, Bytes> answers;
     private final ReadOptions snapshot;
+    private final long putsBefore;
     private volatile boolean isReleased;
 
     SnapshotView(
@@ -43,6 +44,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
         this.index = index;
         this.version = version;
         this.answers = answers;
+        putsBefore = indexes.stale().puts();
         snapshot = database.takeSnapshot();
     }
 
@@ -103,6 +105,11 @@ final class SnapshotView implements TableView, Indexes.Rows {
             }
         };
         return Scan.of(stored, NO_WRITES, range);
+    }
+
+    @Override
+    public void passed(TableIndex<?, ?, ?> tableIndex, KeyRange entries) {
+        indexes.stale().report(tableIndex, entries, putsBefore);
     }
 
     @Override

@@ -190,6 +190,11 @@ final class StateDatabase {
                 .orElse(null);
     }
 
+    /** Returns whether the options of the table allow this {@link #read}. */
+    boolean canScan(String family, KeyRange range) {
+        return options.plainTables().canScan(family, range);
+    }
+
     /** Adds the first rows of a range to the target, at least one if there is any. Returns whether more may follow. */
     boolean read(
             @Nullable ReadOptions snapshot,

@@ -26,12 +26,14 @@ public final class Table<K, V> {
     private final Codec<K> keys;
     private final Codec<V> values;
     private final @Nullable KeyCodec<K> fields;
+    private final String layout;
 
     private Table(String name, Codec<K> keys, Codec<V> values) {
         this.name = name;
         this.keys = new DepthSafeCodec<>(Objects.requireNonNull(keys));
         this.values = new DepthSafeCodec<>(Objects.requireNonNull(values));
         fields = keys instanceof KeyCodec<K> ordered ? ordered : null;
+        layout = fields == null ? "" : fields.layout();
     }
 
     /**
@@ -61,7 +63,8 @@ public final class Table<K, V> {
      * never null. The order is that of {@code compareTo}, but bytes and UUIDs count as unsigned.
      *
      * <p>A later build may rename a record and its fields, and add constants at the end of an enum. Any other change needs
-     * {@link MigrationStep#fill}, and so does the change from a codec to a class.
+     * {@link MigrationStep#fill}, and so does the change between a codec and a class. Without that step, a replica
+     * that has rows does not start.
      *
      * @throws IllegalArgumentException if the class cannot be a key
      */
@@ -136,6 +139,11 @@ public final class Table<K, V> {
                     "the keys of " + name + " have no fields, because a codec gives them; use prefix, from and until");
         }
         return fields;
+    }
+
+    /** Returns the {@link KeyCodec#layout}; empty if a codec gives the keys. */
+    String keyLayout() {
+        return layout;
     }
 
     byte[] encodeKey(K key) {

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.ConsensusException;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -113,6 +114,11 @@ public final class TableIndex<I, K, V> {
     /** Like the other method, for a stored row. */
     byte @Nullable [] entryOf(byte[] key, byte[] value) {
         return entryOf(key, table.decode(Map.entry(key, value)));
+    }
+
+    /** Returns whether a stored row exists, and has this entry. */
+    boolean gives(byte[] entry, byte[] key, byte @Nullable [] value) {
+        return value != null && Arrays.equals(entryOf(key, value), entry);
     }
 
     /** Returns what can be compared of two declarations. */

@@ -23,13 +23,14 @@ public interface Tables extends TableReader {
     <K> void delete(Table<K, ?> table, K key);
 
     /**
-     * Removes all rows of a range. For a whole table, and for any range of a table without indexes, this counts as one
-     * small write, and the time does not depend on the rows. Their files are freed in the background.
+     * Removes all rows of a range. For a range of a table, this counts as a small write, and the time does not
+     * depend on the rows. Their files are freed in the background. If a large part of a table with indexes goes, its entries
+     * are hidden at once and removed while later commands run. The first scan that meets them has to pass them.
      *
-     * <p>For a part of a table with indexes, and for a range of an index, it must read each row to find its entries.
+     * <p>A range of an index is deleted row by row, because its rows lie anywhere in the table.
      *
-     * @throws ConsensusException.Rejected with the code {@code RANGE_TOO_LARGE} if it would read more than 10,000
-     *     rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing
+     * @throws ConsensusException.Rejected with the code {@code RANGE_TOO_LARGE} if a range of an index has more
+     *     than 10,000 rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing
      */
     default <K, V> void deleteRange(Range<K, V> range) {
         scan(range).map(Map.Entry::getKey).toList().forEach(key -> delete(range.table(), key));

@@ -68,6 +68,7 @@ class ScriptedMachine extends RocksStateMachine<String, String, String, Bytes> {
     void run(String reply, Consumer<Tables> code) {
         command = code;
         apply(new Command(1, 0, 0, 0, Bytes.ofUtf8(reply)));
+        entryApplied();
     }
 
     /** Returns the rows of {@link #A} as text. */

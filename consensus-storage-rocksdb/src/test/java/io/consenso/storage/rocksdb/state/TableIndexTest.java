@@ -89,6 +89,18 @@ class TableIndexTest {
     }
 
     @Test
+    void aStepThatTheLoggedMigrationLacksStopsTheVersion() throws IOException {
+        MigrationStep other = MigrationStep.drop(2, ScriptedMachine.B);
+        ScriptedMachine leader = filled(Builds.machine(List.of(A), List.of(), other));
+        ScriptedMachine next = builds.restart(leader, with(BY_VALUE, other, MigrationStep.index(2, BY_VALUE)));
+
+        next.migrating().applyPart(2, leader.migrating().planPart(2, 9).changes());
+
+        assertThatThrownBy(() -> next.versionRaised(2))
+                .hasMessageEndingWith("declare MigrationStep.index for a version above 2");
+    }
+
+    @Test
     void anIndexReturnsAfterABuildThatHasLeftItOut() throws IOException {
         ScriptedMachine first = filled(with(UNIQUE));
         ScriptedMachine withoutTable = builds.restart(first, new ScriptedMachine());
@@ -223,12 +235,12 @@ class TableIndexTest {
     }
 
     @Test
-    void aLargePartOfATableWithAnIndexIsRefusedButNotTheWholeTable() throws IOException {
+    void aLargeRangeOfAnIndexIsRefusedButNotTheWholeTable() throws IOException {
         ScriptedMachine machine = builds.open(with(BY_VALUE));
         machine.run(tables -> IntStream.rangeClosed(0, 10_000).forEach(i -> tables.put(A, "k" + i, "")));
 
         machine.run(tables -> {
-            assertThatThrownBy(() -> tables.deleteRange(A.prefix("k"))).hasMessageContaining("[code=RANGE_TOO_LARGE]");
+            assertThatThrownBy(() -> tables.deleteRange(BY_VALUE.where(""))).hasMessageContaining("[code=RANGE_TOO_LARGE]");
             assertThat(tables.getAll(A, List.of("k1", "none", "k0")).keySet()).containsExactly("k1", "k0");
             tables.deleteRange(A.all());
         });

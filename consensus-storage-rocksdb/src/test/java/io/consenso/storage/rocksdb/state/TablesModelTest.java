@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.testkit.trial.Seeds;
@@ -87,7 +88,7 @@ class TablesModelTest {
 
     private static ScriptedMachine machine() {
         return Builds.machine(
-                List.of(ITEMS, PLAIN),
+                List.of(ITEMS, PLAIN, ScriptedMachine.B),
                 List.of(UNIQUE, GRADED, EVEN),
                 MigrationStep.fill(
                         2, ITEMS, ITEMS, (slot, value) -> Map.of(new Slot(slot.queue(), -slot.place()), value)),
@@ -195,6 +196,11 @@ class TablesModelTest {
     }
 
     private void deleteRange(Tables tables, Selection selection) {
+        if (random.nextBoolean()) {
+            // After so many bytes, even a small range leaves stale entries.
+            tables.put(ScriptedMachine.B, Bytes.EMPTY, Bytes.wrap(new byte[1 << 20]));
+            tables.delete(ScriptedMachine.B, Bytes.EMPTY);
+        }
         tables.deleteRange(selection.range());
         model.of(selection.range().table()).entrySet().removeIf(selection.has());
     }

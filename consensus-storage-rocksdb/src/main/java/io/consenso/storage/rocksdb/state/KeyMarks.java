@@ -1,0 +1,133 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the {@linkplain KeyCodec#layout layout} of the stored keys of each table, because a build with other fields would
+ * not find the rows. A table without a mark has keys of a codec. Marks are not part of the digest or of a stream.
+ */
+final class KeyMarks {
+    private static final String PREFIX = "k";
+
+    private final StateDatabase database;
+    private final IndexedBatch batch;
+
+    KeyMarks(StateDatabase database, IndexedBatch batch) {
+        this.database = database;
+        this.batch = batch;
+    }
+
+    /** Returns the declarations with which commands use the tables of the constructor in a version. */
+    static List<Table<?, ?>> tablesOf(
+            int version, Collection<Table<?, ?>> declared, Map<Integer, List<MigrationStep>> steps) {
+        List<MigrationStep> all = steps.keySet().stream()
+                .sorted()
+                .flatMap(to -> steps.getOrDefault(to, List.of()).stream())
+                .filter(step -> step.filledIndex() == null)
+                .toList();
+        return declared.stream()
+                .<Table<?, ?>>map(table -> formOf(table, version, all))
+                .toList();
+    }
+
+    /** The constructor gets any one form of a table. The steps tell which one the version has. */
+    private static Table<?, ?> formOf(Table<?, ?> declared, int version, List<MigrationStep> steps) {
+        Table<?, ?> form = declared;
+        for (MigrationStep step : steps) {
+            Table<?, ?> source = step.source();
+            Table<?, ?> before = source == null ? step.target() : source;
+            if (!before.name().equals(declared.name())) {
+                continue;
+            } else if (step.version() > version) {
+                return before;
+            } else if (before.keyLayout().equals(form.keyLayout())) {
+                form = resultOf(step.version(), form, steps);
+            }
+        }
+        return form;
+    }
+
+    private static Table<?, ?> resultOf(int version, Table<?, ?> table, List<MigrationStep> steps) {
+        for (MigrationStep step : steps) {
+            if (step.version() == version
+                    && step.source() != null
+                    && step.target().name().equals(table.name())) {
+                return step.target();
+            }
+        }
+        return table;
+    }
+
+    /** Throws {@link IllegalStateException} unless the table finds its rows. Saves the batch. */
+    void require(Table<?, ?> table, int version) {
+        byte[] mark = batch.get(StateDatabase.OWN_FAMILY, key(table.name()));
+        String stored = mark == null ? "" : Bytes.wrap(mark).toUtf8();
+        if (stored.equals(table.keyLayout())) {
+            return;
+        }
+        if (!KeyCodec.canRead(table.keyLayout(), stored) && ends(table).findAny().isPresent()) {
+            throw changed(table, describe(stored), version, null);
+        }
+        set(table.name(), table.keyLayout());
+        batch.save();
+    }
+
+    /** Follows a stream, which has no layouts. So only the first and the last key can be checked. Saves the batch. */
+    void adopt(Table<?, ?> table, int version) {
+        try {
+            if (!table.keyLayout().isEmpty()) {
+                ends(table).forEach(table::decodeKey);
+            }
+        } catch (IllegalArgumentException e) {
+            throw changed(table, "other fields", version, e);
+        }
+        set(table.name(), table.keyLayout());
+        batch.save();
+    }
+
+    /** Follows the last part of a migration. */
+    void follow(MigrationLayout layout) {
+        layout.passes().stream().filter(pass -> !pass.fillsIndex()).forEach(pass -> set(pass.target(), pass.keys()));
+    }
+
+    /** Returns the first and the last key; none if the options of the table allow no such scans. */
+    private Stream<byte[]> ends(Table<?, ?> table) {
+        return Stream.of(KeyRange.ALL, KeyRange.ALL.descending())
+                .filter(end -> database.canScan(table.name(), end))
+                .map(end -> batch.scan(table.name(), end).findFirst())
+                .flatMap(Optional::stream)
+                .map(Map.Entry::getKey);
+    }
+
+    private static IllegalStateException changed(
+            Table<?, ?> table, String stored, int version, @Nullable Exception cause) {
+        return new IllegalStateException(
+                "the stored keys of " + table + " have " + stored + ", but this build declares "
+                        + describe(table.keyLayout()) + " for version " + version + " and would miss the rows; keep the"
+                        + " former Table, and declare MigrationStep.fill from it to the new one for a higher version",
+                cause);
+    }
+
+    private static String describe(String layout) {
+        return layout.isEmpty() ? "a codec" : "the fields (" + layout + ")";
+    }
+
+    private void set(String table, String layout) {
+        batch.put(
+                StateDatabase.OWN_FAMILY,
+                key(table),
+                layout.isEmpty() ? null : Bytes.ofUtf8(layout).toArray());
+    }
+
+    private static byte[] key(String table) {
+        return Bytes.ofUtf8(PREFIX + table).toArray();
+    }
+}

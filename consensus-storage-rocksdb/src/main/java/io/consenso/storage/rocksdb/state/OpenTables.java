@@ -1,0 +1,191 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import io.consenso.Effects;
+import io.consenso.MigratingState;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the rows, indexes, version and migration of an open {@link RocksStateMachine} in step. One thread uses it. */
+final class OpenTables {
+    private static final byte[] VERSION = {'v'};
+
+    private final StateDatabase database;
+    private final IndexedBatch batch;
+    private final Collection<Table<?, ?>> declared;
+    private final IndexPlan plan;
+    private Indexes indexes;
+    private @Nullable RunningMigration migration;
+
+    /** The version that the database has reached. */
+    private int version;
+
+    /** Whether a migration has ended whose version is not raised yet. */
+    private boolean hasMigrated;
+
+    /** Fills tables from a stream of the application. */
+    interface Import {
+        void read(InputStream in, TableLoader tables) throws IOException;
+    }
+
+    /** Throws {@link IllegalStateException} if the declarations do not fit the stored rows. */
+    OpenTables(StateDatabase database, Collection<Table<?, ?>> declared, IndexPlan plan) {
+        this.database = database;
+        this.declared = declared;
+        this.plan = plan;
+        batch = new IndexedBatch(database);
+        if (!database.resume()) {
+            new IndexMarks(batch).revokeAll();
+        }
+        migration = RunningMigration.load(database, batch);
+        byte[] stored = database.get(null, StateDatabase.OWN_FAMILY, VERSION);
+        version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
+        requireKeys(version);
+        indexes = new Indexes(plan, version, database, batch);
+        indexes.requireUsable(batch);
+        if (migration == null) {
+            plan.steps().keySet().stream()
+                    .filter(to -> to > version)
+                    .min(Integer::compare)
+                    .ifPresent(to -> Rehearsal.run(database, batch, to, steps(to)));
+        }
+    }
+
+    private void requireKeys(int of) {
+        KeyMarks.tablesOf(of, declared, plan.steps())
+                .forEach(table -> new KeyMarks(database, batch).require(table, of));
+    }
+
+    private List<MigrationStep> steps(int to) {
+        return plan.steps().getOrDefault(to, List.of());
+    }
+
+    StateDatabase database() {
+        return database;
+    }
+
+    IndexedBatch batch() {
+        return batch;
+    }
+
+    int version() {
+        return version;
+    }
+
+    boolean isMigrating() {
+        return migration != null;
+    }
+
+    CommandTables begin(@Nullable Effects digest) {
+        return new CommandTables(database, batch, indexes, version, digest);
+    }
+
+    /** Keeps the writes of the command. */
+    void save() {
+        if (migration != null) {
+            migration.followCommand();
+        }
+        batch.save();
+    }
+
+    /** Follows each command, and undoes it unless it was saved. */
+    void end() {
+        batch.rollBack();
+        database.requireIntact();
+        indexes.stale().removeReported();
+    }
+
+    void entryApplied() {
+        database.requireIntact();
+        indexes.stale().sweep();
+    }
+
+    SnapshotView view(long index, BiFunction<Bytes, TableView, Bytes> answers) {
+        indexes.stale().removeReported();
+        batch.write();
+        return new SnapshotView(database, indexes, index, version, answers);
+    }
+
+    void capture(Path target) {
+        batch.write();
+        database.capture(target, !indexes.isEmpty());
+    }
+
+    MigratingState.Part planPart(int to, int rowsMax) {
+        try {
+            return new PartBuilder(database, batch, to, steps(to), rowsMax).build(migration);
+        } finally {
+            database.requireIntact();
+        }
+    }
+
+    void applyPart(Bytes changes, ShadowRows.Digest digest) {
+        migration = RunningMigration.apply(migration, database, batch, changes, digest);
+        hasMigrated = migration == null;
+    }
+
+    /**
+     * Changes to a higher version. The log may have the migration of another build, so its result is checked. Without one,
+     * the rows stay as they were checked, or a snapshot is about to replace them.
+     *
+     * @param change runs with the new indexes, but the earlier version
+     */
+    void raise(int raised, Runnable change) {
+        indexes = new Indexes(plan, raised, database, batch);
+        if (hasMigrated) {
+            hasMigrated = false;
+            requireKeys(raised);
+            indexes.requireUsable(batch);
+        }
+        change.run();
+        storeVersion(raised);
+    }
+
+    private void storeVersion(int reached) {
+        version = reached;
+        batch.put(StateDatabase.OWN_FAMILY, VERSION, Bytes.ofLong(reached).toArray());
+        batch.save();
+    }
+
+    /** Replaces all rows by those of a stream with this version. */
+    void restore(InputStream in, int ofStream, Import application) throws IOException {
+        RunningMigration.discard(database, batch);
+        InputStream stream = in.markSupported() ? in : new BufferedInputStream(in);
+        deleteAllRows();
+        indexes = new Indexes(plan, ofStream, database, batch);
+        var loader = new StreamImport(batch, indexes);
+        try {
+            if (RowStream.isOfMigration(stream)) {
+                RowStream.read(stream, loader);
+            } else {
+                application.read(stream, loader);
+            }
+        } finally {
+            loader.end();
+        }
+        KeyMarks.tablesOf(ofStream, declared, plan.steps())
+                .forEach(table -> new KeyMarks(database, batch).adopt(table, ofStream));
+        migration = RunningMigration.load(database, batch);
+        storeVersion(ofStream);
+        batch.write();
+    }
+
+    private void deleteAllRows() {
+        SnapshotView before = view(0, (query, view) -> query);
+        try {
+            before.familyNames().forEach(table -> batch.deleteRange(table, KeyRange.ALL));
+        } finally {
+            before.release();
+        }
+        new IndexMarks(batch).revokeAll();
+        batch.save();
+    }
+}

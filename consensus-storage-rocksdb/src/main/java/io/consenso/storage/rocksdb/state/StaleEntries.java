@@ -1,0 +1,219 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the <em>stale</em> entries of indexes: those whose rows went with a large range of their table. No read, reply,
+ * limit or digest depends on them, and a stream has none. So each replica removes them for itself, in two ways.
+ *
+ * <p>A <em>sweep</em> walks through the index between log entries, faster than commands add to it. And a long run of stale
+ * entries that a scan has passed is deleted as a range, so that the next scan does not pay for it again.
+ *
+ * <p>One thread uses it, but any thread may {@link #report}.
+ */
+final class StaleEntries {
+    private static final String PREFIX = "s";
+
+    // How many entries the sweep may check for each put into an index, and for each entry of the log.
+    private static final int CHECKS_PER_PUT = 2;
+    private static final int CHECKS_PER_LOG_ENTRY = 16;
+
+    private static final int PART_CHECKS_MIN = 512;
+    private static final int REPORTS_MAX = 64;
+    private static final long RECENT_BYTES_MAX = 1 << 20;
+
+    private final IndexedBatch batch;
+
+    /** The indexes that may have a sweep, in the order of their turns. */
+    private final Deque<TableIndex<?, ?, ?>> swept = new ArrayDeque<>();
+
+    private final Queue<Run> reported = new ArrayBlockingQueue<>(REPORTS_MAX);
+
+    /** The last puts. They may lie in a run that was found before them. */
+    private final Deque<Indexes.Change> recent = new ArrayDeque<>();
+
+    private long recentBytes;
+    private long puts;
+    private long checks;
+
+    /** @param puts the value of {@link #puts()} for the rows in which the keys had only stale entries */
+    private record Run(String family, KeyRange keys, long puts) {}
+
+    /**
+     * Stored while an index may have stale entries.
+     *
+     * @param deleted contains the keys of their rows
+     * @param unchecked the entries that the sweep has not reached
+     * @param repeats whether a range was deleted after the sweep began
+     */
+    private record Sweep(KeyRange deleted, KeyRange unchecked, boolean repeats) {
+        static @Nullable Sweep decode(byte @Nullable [] stored) {
+            if (stored == null) {
+                return null;
+            }
+            ByteBuffer in = ByteBuffer.wrap(stored);
+            return new Sweep(KeyRange.read(in), KeyRange.read(in), Fields.readInt(in) == 1);
+        }
+
+        byte[] encode() {
+            return unchecked
+                    .writeTo(deleted.writeTo(new Fields()))
+                    .number(repeats ? 1 : 0)
+                    .toArray();
+        }
+    }
+
+    StaleEntries(IndexedBatch batch, List<TableIndex<?, ?, ?>> indexes) {
+        this.batch = batch;
+        indexes.stream().filter(index -> load(index) != null).forEach(swept::add);
+    }
+
+    /** Returns keys of the table outside of which no entry is stale. */
+    static KeyRange deletedKeys(Indexes.Rows stored, TableIndex<?, ?, ?> index) {
+        return deletedKeys(Sweep.decode(stored.get(StateDatabase.OWN_FAMILY, key(index))));
+    }
+
+    KeyRange deletedKeys(TableIndex<?, ?, ?> index) {
+        return deletedKeys(load(index));
+    }
+
+    private static KeyRange deletedKeys(@Nullable Sweep sweep) {
+        return sweep == null ? KeyRange.NONE : sweep.deleted();
+    }
+
+    /** Follows a command that deletes rows without their entries. It is undone with that command. */
+    void followDeletion(TableIndex<?, ?, ?> index, KeyRange keys) {
+        Sweep running = load(index);
+        store(
+                index,
+                running == null
+                        ? new Sweep(keys, KeyRange.ALL, false)
+                        : new Sweep(
+                                running.deleted().span(keys),
+                                running.unchecked(),
+                                !running.unchecked().covers(KeyRange.ALL)));
+        if (!swept.contains(index)) {
+            swept.add(index);
+        }
+    }
+
+    /** Follows a command that puts an entry. */
+    void followPut(Indexes.Change put) {
+        puts++;
+        if (!swept.isEmpty()) {
+            checks += CHECKS_PER_PUT;
+            recent.add(put);
+            recentBytes += put.entry().heapBytes();
+            while (recentBytes > RECENT_BYTES_MAX) {
+                recentBytes -= recent.removeFirst().entry().heapBytes();
+            }
+        }
+    }
+
+    /** Returns how many entries commands have put. */
+    long puts() {
+        return puts;
+    }
+
+    /** Notes that a range had only stale entries at a save point after so many {@link #puts()}. */
+    @SuppressWarnings("CheckReturnValue") // if the queue is full, a later scan reports the run again
+    void report(TableIndex<?, ?, ?> index, KeyRange entries, long putsBefore) {
+        reported.offer(new Run(index.family(), entries, putsBefore));
+    }
+
+    /** Deletes each reported run up to the first entry that was put into it since. Call it between commands. */
+    void removeReported() {
+        if (swept.isEmpty()) {
+            return;
+        }
+        for (Run run = reported.poll(); run != null; run = reported.poll()) {
+            if (puts - run.puts() <= recent.size()) {
+                batch.deleteSaved(run.family(), untouchedStart(run));
+                batch.save();
+            }
+        }
+    }
+
+    private KeyRange untouchedStart(Run run) {
+        KeyRange keys = run.keys();
+        Iterator<Indexes.Change> newestFirst = recent.descendingIterator();
+        for (long left = puts - run.puts(); left > 0; left--) {
+            Indexes.Change put = newestFirst.next();
+            if (put.family().equals(run.family()) && keys.contains(put.entry().key)) {
+                keys = keys.before(KeyRange.only(put.entry().key));
+            }
+        }
+        return keys;
+    }
+
+    /** Continues a sweep, if enough has happened since the last part. Call it after each entry of the log. */
+    void sweep() {
+        if (swept.isEmpty()) {
+            return;
+        }
+        checks += CHECKS_PER_LOG_ENTRY;
+        if (checks >= PART_CHECKS_MIN) {
+            TableIndex<?, ?, ?> index = swept.removeFirst();
+            Sweep sweep = load(index);
+            Sweep rest = sweep == null ? null : sweepPart(index, sweep);
+            store(index, rest);
+            batch.save();
+            checks = 0;
+            if (rest != null) {
+                swept.add(index);
+            } else if (swept.isEmpty()) {
+                // From here on, it would lack puts.
+                recent.clear();
+                recentBytes = 0;
+            }
+        }
+    }
+
+    /** Returns null if the index has no stale entries any more. */
+    private @Nullable Sweep sweepPart(TableIndex<?, ?, ?> index, Sweep sweep) {
+        List<Map.Entry<byte[], byte[]>> part =
+                batch.scan(index.family(), sweep.unchecked()).limit(checks).toList();
+        for (Map.Entry<byte[], byte[]> entry : part) {
+            if (sweep.deleted().contains(entry.getValue()) && isStale(index, entry.getKey(), entry.getValue())) {
+                batch.put(index.family(), entry.getKey(), null);
+            }
+        }
+        if (part.size() == checks) {
+            byte[] last = part.get(part.size() - 1).getKey();
+            return new Sweep(sweep.deleted(), KeyRange.ALL.after(last), sweep.repeats());
+        }
+        return sweep.repeats() ? new Sweep(sweep.deleted(), KeyRange.ALL, false) : null;
+    }
+
+    private boolean isStale(TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
+        try {
+            return !index.gives(entry, key, batch.get(index.table().name(), key));
+        } catch (RuntimeException e) {
+            // A row that this build cannot decode must not halt the replica. Each read of the entry throws the same.
+            return false;
+        }
+    }
+
+    private @Nullable Sweep load(TableIndex<?, ?, ?> index) {
+        return Sweep.decode(batch.get(StateDatabase.OWN_FAMILY, key(index)));
+    }
+
+    private void store(TableIndex<?, ?, ?> index, @Nullable Sweep sweep) {
+        batch.putUncounted(StateDatabase.OWN_FAMILY, key(index), sweep == null ? null : sweep.encode());
+    }
+
+    private static byte[] key(TableIndex<?, ?, ?> index) {
+        return Bytes.ofUtf8(PREFIX + index.family()).toArray();
+    }
+}
