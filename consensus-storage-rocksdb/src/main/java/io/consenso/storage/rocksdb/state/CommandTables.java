@@ -166,7 +166,9 @@ final class CommandTables implements Tables, Indexes.Rows {
         indexes.requireReadable(index);
         List<byte[]> keys = new ArrayList<>();
         long bytes = 0;
-        for (Iterator<IndexScan.Found<K, V>> found = IndexScan.of(this, index, range).iterator(); found.hasNext(); ) {
+        for (Iterator<IndexScan.Found<K, V>> found =
+                        IndexScan.of(this, index, range).iterator();
+                found.hasNext(); ) {
             IndexScan.Found<K, V> row = found.next();
             keys.add(row.key());
             bytes += row.bytes();

@@ -106,9 +106,8 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
 
     /** Returns the keys between the rows of the table that are next to a key. It has none of its own, or is left out. */
     private KeyRange vacantAround(byte[] key) {
-        KeyRange below = firstRow(deleted.until(key).descending())
-                .map(deleted::after)
-                .orElse(deleted);
+        KeyRange below =
+                firstRow(deleted.until(key).descending()).map(deleted::after).orElse(deleted);
         return firstRow(deleted.from(key)).map(below::until).orElse(below);
     }
 

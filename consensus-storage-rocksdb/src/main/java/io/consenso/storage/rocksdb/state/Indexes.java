@@ -119,7 +119,8 @@ final class Indexes {
 
     private static boolean isTaken(IndexedBatch batch, TableIndex<?, ?, ?> index, byte[] entry) {
         byte[] owner = batch.get(index.family(), entry);
-        return owner != null && index.gives(entry, owner, batch.get(index.table().name(), owner));
+        return owner != null
+                && index.gives(entry, owner, batch.get(index.table().name(), owner));
     }
 
     /** Decodes a row once for all indexes of its table. */

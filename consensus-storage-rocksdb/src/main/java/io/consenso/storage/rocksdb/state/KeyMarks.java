@@ -73,7 +73,8 @@ final class KeyMarks {
         if (stored.equals(table.keyLayout())) {
             return;
         }
-        if (!KeyCodec.canRead(table.keyLayout(), stored) && ends(table).findAny().isPresent()) {
+        if (!KeyCodec.canRead(table.keyLayout(), stored)
+                && ends(table).findAny().isPresent()) {
             throw changed(table, describe(stored), version, null);
         }
         set(table.name(), table.keyLayout());

@@ -52,7 +52,7 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
                         step.target().name(),
                         step.keepsKeys(),
                         index == null ? "" : index.definition(),
- step.target().keyLayout()));
+                        step.target().keyLayout()));
             }
         }
         return new MigrationLayout(version, passes, drops);

@@ -83,9 +83,9 @@ class StaleEntriesTest {
     }
 
     private long storedEntries(TableIndex<?, ?, ?> index) {
-        return read(machine, view -> ((SnapshotView) view)
-                .rows(index.family(), KeyRange.ALL)
-                .count());
+        return read(
+                machine,
+                view -> ((SnapshotView) view).rows(index.family(), KeyRange.ALL).count());
     }
 
     @Test
@@ -173,8 +173,8 @@ class StaleEntriesTest {
         }
 
         assertThat(List.of(storedEntries(UNIQUE), storedEntries(PARITY))).containsOnly(2L);
-        machine.run(tables -> assertThat(StaleEntries.deletedKeys((Indexes.Rows) tables, UNIQUE)
-                        .isEmpty())
+        machine.run(tables -> assertThat(
+                        StaleEntries.deletedKeys((Indexes.Rows) tables, UNIQUE).isEmpty())
                 .isTrue());
     }
 }

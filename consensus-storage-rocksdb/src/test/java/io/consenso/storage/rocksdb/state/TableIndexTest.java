@@ -240,7 +240,8 @@ class TableIndexTest {
         machine.run(tables -> IntStream.rangeClosed(0, 10_000).forEach(i -> tables.put(A, "k" + i, "")));
 
         machine.run(tables -> {
-            assertThatThrownBy(() -> tables.deleteRange(BY_VALUE.where(""))).hasMessageContaining("[code=RANGE_TOO_LARGE]");
+            assertThatThrownBy(() -> tables.deleteRange(BY_VALUE.where("")))
+                    .hasMessageContaining("[code=RANGE_TOO_LARGE]");
             assertThat(tables.getAll(A, List.of("k1", "none", "k0")).keySet()).containsExactly("k1", "k0");
             tables.deleteRange(A.all());
         });
