@@ -37,7 +37,7 @@ public final class Benchmark {
         plan.texts("systems").forEach(system -> systems.put(system, ""));
     }
 
-    /** Exits with 1 if a system could not be measured, and with 2 if an argument is wrong. */
+    /** Exits with 1 if a system could not be measured or fails the {@link CostCheck}, and with 2 if an argument is wrong. */
     public static void main(String[] args) throws Exception {
         try {
             System.exit(new Benchmark(new Plan(Arrays.asList(args))).run() ? 0 : 1);
@@ -58,7 +58,9 @@ public final class Benchmark {
             Collections.shuffle(order);
         }
         System.out.println("report: " + out.resolve("report.md"));
-        return failures.isEmpty();
+        List<CostCheck.Verdict> verdicts = CostCheck.verdicts(plan, results);
+        verdicts.forEach(System.out::println);
+        return failures.isEmpty() && verdicts.stream().allMatch(CostCheck.Verdict::passes);
     }
 
     private void measure(int round, List<String> together) throws IOException, InterruptedException {

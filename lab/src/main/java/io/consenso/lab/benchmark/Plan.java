@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.benchmark;
 
+import io.consenso.lab.benchmark.Results.Workload;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -42,6 +43,7 @@ final class Plan {
         options.put("jvm", ""); // options for all processes, separated by spaces
         options.put("peers", ""); // the jar with the other libraries
         options.put("jars", ""); // NAME=PATH,...: the jars of the lab for the systems that end in @NAME
+        options.put("reference", ""); // the NAME of a build; the run fails if a request costs much more than there
         options.put("commit", "unknown"); // of Consenso, for the report
         options.put("out", "benchmark-report");
         for (String argument : arguments) {
@@ -58,6 +60,37 @@ final class Plan {
         if (number("turns") < 1 || (number("turns") > 1 && number("failovers") > 0)) {
             throw new IllegalArgumentException("turns is at least 1, and more need failovers=0");
         }
+        if (!text("reference").isEmpty()
+                && (comparedSystems().isEmpty() || closedLoops().isEmpty())) {
+            throw new IllegalArgumentException(
+                    "reference needs a load, and a system in two builds, such as consenso-raft,consenso-raft@"
+                            + text("reference"));
+        }
+    }
+
+    /** Returns the systems that are also measured in the build {@code reference}. */
+    List<String> comparedSystems() {
+        List<String> all = texts("systems");
+        return all.stream()
+                .filter(system -> {
+                    String inReference = Systems.inBuild(system, text("reference"));
+                    return !system.equals(inReference) && all.contains(inReference);
+                })
+                .toList();
+    }
+
+    /** Returns the loads with a constant number of requests in flight. */
+    List<Workload> closedLoops() {
+        List<Workload> loads = new ArrayList<>();
+        for (int inFlight : numbers("inflight")) {
+            if (includes("write")) {
+                numbers("bytes").forEach(bytes -> loads.add(new Workload("write", inFlight, bytes)));
+            }
+            if (includes("read")) {
+                loads.add(new Workload("read", inFlight, numbers("bytes").get(0)));
+            }
+        }
+        return loads;
     }
 
     /** Returns the systems that are started together with this one, in the order of their turns. */

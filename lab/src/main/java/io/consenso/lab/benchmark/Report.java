@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 /** Writes the results as tables and plots. */
 final class Report {
     static final String RATE = "per s";
+    static final String CPU = "cpu us";
     static final String ALLOCATED = "heap bytes";
     private static final String P99 = "p99 ms";
-    private static final String CPU = "cpu us";
 
     private final Path directory;
     private final String options;

@@ -8,6 +8,7 @@ import io.consenso.lab.measure.Allocation;
 import io.consenso.lab.measure.CpuTime;
 import io.consenso.lab.measure.MachineCounters;
 import io.consenso.lab.measure.RateCurve;
+import io.consenso.lab.measure.Turns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -177,7 +178,7 @@ public final class SystemRun {
                 print(test, inFlight, bytes, metric, result.micros().getValueAtPercentile(percentile) / 1e3);
             }
             print(test, inFlight, bytes, "failed", (double) result.failed());
-            print(test, inFlight, bytes, "cpu us", used.workNanos() / 1e3 / answered);
+            print(test, inFlight, bytes, Report.CPU, used.workNanos() / 1e3 / answered);
             print(test, inFlight, bytes, Report.ALLOCATED, allocated / answered);
             print(test, inFlight, bytes, "compiler us", used.compilerNanos() / 1e3 / answered);
             print(test, inFlight, bytes, "load cpu us", usedByLoad.workNanos() / 1e3 / answered);

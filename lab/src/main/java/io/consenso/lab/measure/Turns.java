@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.benchmark;
+package io.consenso.lab.measure;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,16 +13,16 @@ import java.nio.file.StandardOpenOption;
  * @param place the position of this process in the cycle, from 0
  * @param count the number of processes
  */
-record Turns(Path file, int place, int count) {
+public record Turns(Path file, int place, int count) {
     private static final long POLL_MILLIS = 50;
 
     /** Work for one turn. */
-    interface Work {
+    public interface Work {
         void run() throws Exception;
     }
 
     /** Waits for the turn of this process, and runs the work. If one process fails, the parent must end the others. */
-    void take(Work work) throws Exception {
+    public void take(Work work) throws Exception {
         while (count > 1 && taken() % count != place) {
             Thread.sleep(POLL_MILLIS);
         }
