@@ -26,6 +26,17 @@ public record PeerId(String value) implements Comparable<PeerId> {
         return new PeerId(value);
     }
 
+    // A record's own equals and hashCode are trees of method handles, which the JIT compiler expands at every use.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PeerId that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
+
     @Override
     public int compareTo(PeerId other) {
         return value.compareTo(other.value);
