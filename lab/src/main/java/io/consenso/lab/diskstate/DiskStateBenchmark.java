@@ -7,7 +7,6 @@ import static io.consenso.lab.Printout.print;
 import io.consenso.Bytes;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.LocalCluster;
-import io.consenso.examples.LocalProcess;
 import io.consenso.lab.measure.MachineCounters;
 import io.consenso.lab.measure.RealLoad;
 import io.consenso.runtime.ReplicaOptions;
@@ -111,18 +110,9 @@ public final class DiskStateBenchmark implements Callable<Integer> {
         }
         print("filled to %,d MiB in %.0f s", size, secondsSince(began));
         List<String> arguments = List.of(data.toString(), Integer.toString(port), Long.toString(rowCount - 1));
-        var process =
-                new LocalProcess("a", LocalProcess.java(SoleReplica.class, arguments), data.resolveSibling("a.log"));
         double[] times = new double[REPEATS];
         for (int i = 0; i < REPEATS; i++) {
-            began = System.nanoTime();
-            process.start();
-            if (!process.process().waitFor(5, TimeUnit.MINUTES)
-                    || process.process().exitValue() != 0) {
-                process.kill();
-                throw new IOException("the restart failed: " + process.logLines());
-            }
-            times[i] = secondsSince(began);
+            times[i] = Restart.seconds(SoleReplica.class, arguments, data.resolveSibling("a.log"));
         }
         Arrays.sort(times);
         print("restart with %,d MiB: %.2f s (%.2f to %.2f)", size, times[REPEATS / 2], times[0], times[REPEATS - 1]);

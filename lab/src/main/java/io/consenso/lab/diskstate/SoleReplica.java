@@ -26,13 +26,13 @@ final class SoleReplica implements AutoCloseable {
         rows = replica.typed(Rows.SCHEMA);
     }
 
-    /** Takes a directory, a port and a key. Starts the replica, reads the key, writes a row, and ends as if killed. */
+    /** Takes a directory, a port and a key. Starts the replica, reads the key, and writes a row. */
     public static void main(String[] args) throws Exception {
         LocalProcess.exitWithParent();
         var started = new SoleReplica(Path.of(args[0]), Integer.parseInt(args[1]));
         started.rows.query(Long.parseLong(args[2])).get();
         started.rows.propose(Rows.put(0)).get();
-        Runtime.getRuntime().halt(0);
+        Restart.answered();
     }
 
     @Override

@@ -67,12 +67,12 @@ final class TimersCase implements Callable<Integer> {
         double of(int group) throws Exception;
     }
 
-    /** Takes a directory and a port. Starts the replica, applies a command, and ends as if killed. */
+    /** Takes a directory and a port. Starts the replica and applies a command. */
     public static void main(String[] args) throws Exception {
         LocalProcess.exitWithParent();
         SoleMember member = new Group(Path.of(args[0]), Integer.parseInt(args[1]), 0).start();
         member.replica().propose(Deadlines.set(0, 1)).get();
-        Runtime.getRuntime().halt(0);
+        Restart.answered();
     }
 
     @Override
@@ -150,17 +150,7 @@ final class TimersCase implements Callable<Integer> {
     /** Returns the time from the start of a process until it has answered a command. */
     private static double restartSeconds(Group group) throws Exception {
         List<String> arguments = List.of(group.data().toString(), Integer.toString(group.port()));
-        var process = new LocalProcess(
-                "a",
-                LocalProcess.java(TimersCase.class, arguments),
-                group.data().resolveSibling("a.log"));
-        long began = System.nanoTime();
-        process.start();
-        if (!process.process().waitFor(5, TimeUnit.MINUTES) || process.process().exitValue() != 0) {
-            process.kill();
-            throw new IOException("the restart failed: " + process.logLines());
-        }
-        return (System.nanoTime() - began) / 1e9;
+        return Restart.seconds(TimersCase.class, arguments, group.data().resolveSibling("a.log"));
     }
 
     /** Sets timers that are due at random times of the next month, but not of the next day. */
