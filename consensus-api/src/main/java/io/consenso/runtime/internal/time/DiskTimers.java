@@ -7,6 +7,7 @@ import io.consenso.Effects;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.ReservedRows.Family;
+import io.consenso.internal.disk.RowChecksum;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredDiskTimers;
 import java.io.BufferedOutputStream;
@@ -20,7 +21,6 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,11 +196,11 @@ final class DiskTimers implements TimerStore {
             Map.Entry<byte[], byte[]> row = found.next();
             Timer timer = TimerKey.decode(row.getKey()).with(row.getValue());
             timer.writeTo(out);
-            unmatched += checksum(utf8(timer.name()), row.getKey());
+            unmatched += RowChecksum.of(utf8(timer.name()), row.getKey());
         }
         for (var found = view.all(Family.TIMER_NAMES).iterator(); found.hasNext(); ) {
             Map.Entry<byte[], byte[]> row = found.next();
-            unmatched -= checksum(row.getKey(), row.getValue());
+            unmatched -= RowChecksum.of(row.getKey(), row.getValue());
             // Throws if the check is cancelled.
             target.write(row.getKey(), 0, 0);
         }
@@ -209,13 +209,6 @@ final class DiskTimers implements TimerStore {
             out.writeLong(unmatched);
         }
         out.flush();
-    }
-
-    private static long checksum(byte[] name, byte[] key) {
-        var crc = new CRC32C();
-        crc.update(name);
-        crc.update(key);
-        return crc.getValue();
     }
 
     @Override
