@@ -45,8 +45,8 @@ public interface Effects {
      * again.
      *
      * <p>It counts on the monotonic clock of the leader, so no wall clock affects it. Under each new leader, it starts
-     * again with its whole time. So it is late after a fail-over, a restart or a restore. In one entry, lease timers fire
-     * after the others.
+     * again with its whole time. So it is late after a fail-over, a restart or a restore. It no longer starts again once
+     * leaders have counted three times its length. In one entry, lease timers fire after the others.
      *
      * @throws ConsensusException.Rejected if the group has not reached version 4 of the library
      * @throws UnsupportedOperationException by default; a class that wraps the effects must forward this method

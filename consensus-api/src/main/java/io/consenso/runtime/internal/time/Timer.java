@@ -13,8 +13,9 @@ import java.util.List;
  * @param due milliseconds of the log time, or nanoseconds of the {@link LeaseClock}. A lease may end later
  * @param number counts the timers in the order in which they were set. Only that order is equal on all replicas
  * @param leaseNanos the length of a lease; 0 for the other kind
+ * @param restartLimitNanos see {@link LeaseClock#restartLimit}; 0 for the other kind
  */
-public record Timer(String name, Kind kind, long due, long number, long leaseNanos, Bytes command) {
+public record Timer(String name, Kind kind, long due, long number, long leaseNanos, long restartLimitNanos, Bytes command) {
     /** The clock of a timer. */
     public enum Kind {
         LOG_TIME,
@@ -31,6 +32,7 @@ public record Timer(String name, Kind kind, long due, long number, long leaseNan
         out.writeBoolean(kind == Kind.LEASE);
         out.writeLong(due);
         out.writeLong(leaseNanos);
+        out.writeLong(restartLimitNanos);
         for (Bytes field : List.of(Bytes.ofUtf8(name), command)) {
             out.writeInt(field.length());
             field.writeTo(out);

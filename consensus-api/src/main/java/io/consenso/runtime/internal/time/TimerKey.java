@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The place of a timer in the order of firing, and the key of its row: the kind in one byte, then {@code due} with its sign
- * inverted and {@code number} in eight each. The value has the length of a lease in eight bytes, the name after its length
- * in four, and the command.
+ * inverted and {@code number} in eight each. The value has the name after its length in four bytes, and the command.
+ * That of a lease begins with its length and its restart limit, in eight each.
  */
 record TimerKey(Timer.Kind kind, long due, long number) implements Comparable<TimerKey> {
     private static final int BYTES = 1 + 2 * Long.BYTES;
@@ -34,20 +34,25 @@ record TimerKey(Timer.Kind kind, long due, long number) implements Comparable<Ti
 
     static byte[] valueOf(Timer timer) {
         byte[] name = timer.name().getBytes(StandardCharsets.UTF_8);
+        boolean isLease = timer.kind() == Timer.Kind.LEASE;
         ByteBuffer out = ByteBuffer.allocate(
-                Long.BYTES + Integer.BYTES + name.length + timer.command().length());
-        timer.command()
-                .copyTo(out.putLong(timer.leaseNanos()).putInt(name.length).put(name));
+                (isLease ? 2 * Long.BYTES : 0) + Integer.BYTES + name.length + timer.command().length());
+        if (isLease) {
+            out.putLong(timer.leaseNanos()).putLong(timer.restartLimitNanos());
+        }
+        timer.command().copyTo(out.putInt(name.length).put(name));
         return out.array();
     }
 
     /** Returns the timer that has this key and value. */
     Timer with(byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
-        long leaseNanos = in.getLong();
+        long leaseNanos = kind == Timer.Kind.LEASE ? in.getLong() : 0;
+        long restartLimitNanos = kind == Timer.Kind.LEASE ? in.getLong() : 0;
         int nameLength = in.getInt();
         Bytes rest = Bytes.wrap(value).slice(in.position());
-        return new Timer(rest.slice(0, nameLength).toUtf8(), kind, due, number, leaseNanos, rest.slice(nameLength));
+        String name = rest.slice(0, nameLength).toUtf8();
+        return new Timer(name, kind, due, number, leaseNanos, restartLimitNanos, rest.slice(nameLength));
     }
 
     /** Compares the keys of one kind. */

@@ -59,26 +59,27 @@ public final class Timers {
 
     /** Returns a timer for {@link #put}. Throws {@link ConsensusException.Rejected} if it exceeds a limit. */
     public Timer create(String name, long atMillis, Bytes command) {
-        return create(name, Kind.LOG_TIME, atMillis, 0, command);
+        return create(name, Kind.LOG_TIME, atMillis, 0, 0, command);
     }
 
     /** Does the same for a lease that begins in the current entry. Call {@link #leaseBegan} if the call returns. */
     public Timer createLease(String name, long leaseMillis, Bytes command) {
         long leaseNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, leaseMillis));
-        return create(name, Kind.LEASE, LeaseClock.plus(leases.nanos(), leaseNanos), leaseNanos, command);
+        long due = LeaseClock.plus(leases.nanos(), leaseNanos);
+        return create(name, Kind.LEASE, due, leaseNanos, leases.restartLimit(leaseNanos), command);
     }
 
     public void leaseBegan() {
         leases.leaseBegan();
     }
 
-    private Timer create(String name, Kind kind, long due, long leaseNanos, Bytes command) {
+    private Timer create(String name, Kind kind, long due, long leaseNanos, long restartLimitNanos, Bytes command) {
         long length = (long) Bytes.ofUtf8(name).length() + command.length();
         if (length > Effects.BYTES_MAX) {
             throw new ConsensusException.Rejected("a timer has " + length + " bytes; at most " + Effects.BYTES_MAX);
         }
         // A slice would keep a whole entry in memory.
-        Timer timer = new Timer(name, kind, due, nextNumber++, leaseNanos, Bytes.wrap(command.toArray()));
+        Timer timer = new Timer(name, kind, due, nextNumber++, leaseNanos, restartLimitNanos, Bytes.wrap(command.toArray()));
         set.requireRoom(timer);
         return timer;
     }
@@ -146,12 +147,12 @@ public final class Timers {
             if (lease == null || !leases.hasConfirmed(lease.due()) || lease.number() >= numberLimit) {
                 break;
             }
-            long end = leases.earliestEnd(lease.leaseNanos());
-            if (end <= lease.due()) {
+            long end = leases.endOf(lease);
+            if (end == lease.due()) {
                 return take(lease);
             }
             // With a new number, because a snapshot keeps only the order of the timers.
-            store(new Timer(lease.name(), Kind.LEASE, end, nextNumber++, lease.leaseNanos(), lease.command()));
+            store(new Timer(lease.name(), Kind.LEASE, end, nextNumber++, lease.leaseNanos(), lease.restartLimitNanos(), lease.command()));
         }
         return null;
     }
@@ -222,13 +223,13 @@ public final class Timers {
             nextNumber = header.getDiskTimers().getNextNumber();
         }
         leases.restore(header.getLeaseClock());
-        for (StoredTimer stored : header.getTimersList()) {
-            Bytes command = Bytes.wrap(stored.getCommand().toByteArray());
-            store(
-                    stored.hasLeaseNanos()
-                            ? create(
-                                    stored.getName(), Kind.LEASE, stored.getDueNanos(), stored.getLeaseNanos(), command)
-                            : create(stored.getName(), stored.getAtMillis(), command));
-        }
+        header.getTimersList().forEach(stored -> store(decode(stored)));
+    }
+
+    private Timer decode(StoredTimer stored) {
+        Bytes command = Bytes.wrap(stored.getCommand().toByteArray());
+        return stored.hasLeaseNanos()
+                ? create(stored.getName(), Kind.LEASE, stored.getDueNanos(), stored.getLeaseNanos(), stored.getRestartLimitNanos(), command)
+                : create(stored.getName(), stored.getAtMillis(), command);
     }
 }

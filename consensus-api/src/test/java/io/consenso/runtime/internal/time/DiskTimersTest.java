@@ -62,14 +62,14 @@ class DiskTimersTest {
         for (int first = 100; first <= 200; first += 100) {
             for (int i = first; i < first + count; i++) {
                 String former = (i - 100) + padding;
-                Timer timer = new Timer(i + padding, Timer.Kind.LOG_TIME, 0, nextNumber++, 0, Bytes.EMPTY);
+                Timer timer = new Timer(i + padding, Timer.Kind.LOG_TIME, 0, nextNumber++, 0, 0, Bytes.EMPTY);
                 both(store -> {
                     store.remove(former);
                     store.requireRoom(timer);
                     store.put(timer);
                 });
             }
-            Timer more = new Timer("", Timer.Kind.LOG_TIME, 0, nextNumber, 0, Bytes.EMPTY);
+            Timer more = new Timer("", Timer.Kind.LOG_TIME, 0, nextNumber, 0, 0, Bytes.EMPTY);
             assertThatThrownBy(() -> heap.requireRoom(more)).isInstanceOf(ConsensusException.Rejected.class);
             both(TimerStore::commit);
         }
@@ -84,7 +84,9 @@ class DiskTimersTest {
             } else {
                 long due = random.nextInt(50) == 0 ? EXTREMES[random.nextInt(3)] : random.nextInt(200);
                 Bytes command = Bytes.wrap(new byte[random.nextInt(100) == 0 ? 100_000 : 500]);
-                Timer timer = new Timer(name, kind(), due, nextNumber++, random.nextInt(9), command);
+                Timer timer = kind() == Timer.Kind.LEASE
+                        ? new Timer(name, Timer.Kind.LEASE, due, nextNumber++, random.nextInt(9), random.nextInt(99), command)
+                        : new Timer(name, Timer.Kind.LOG_TIME, due, nextNumber++, 0, 0, command);
                 both(store -> store.put(timer));
             }
         }

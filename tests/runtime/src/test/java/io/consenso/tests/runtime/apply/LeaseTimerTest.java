@@ -101,6 +101,50 @@ class LeaseTimerTest extends NotesTest {
     }
 
     @Test
+    void aLeaseEndsThoughLeadersChangeFasterThanItLasts() {
+        for (boolean isBusy : List.of(false, true)) {
+            PeerId leader = startWithLeases(3);
+            execute(leader, "lease 4000 a note a");
+            int ledMillis = 0;
+            for (; cluster.machine(leader).texts().isEmpty(); ledMillis += 2_000) {
+                assertThat(ledMillis).isLessThan(isBusy ? 20_000 : 52_000);
+                // The next leader has the lease from a snapshot, and the others from their logs.
+                PeerId next = others(leader).get(0);
+                checkpoint(next);
+                cluster.crash(next);
+                cluster.restart(next);
+                for (int i = 0; i < 10; i++) {
+                    run(200);
+                    if (isBusy) {
+                        execute(leader, "cancel other");
+                    }
+                }
+                cluster.await(cluster.transferLeadership(leader, next), SOON);
+                leader = cluster.awaitLeader(SOON);
+            }
+            assertThat(ledMillis).isGreaterThanOrEqualTo(10_000);
+            assertNotes("a");
+        }
+    }
+
+    @Test
+    void aGroupWakesEverMoreRarelyForALeaseAfterAChangeOfLeader() {
+        PeerId leader = startWithLeases(3);
+        execute(leader, "lease 1000000 a note a");
+        run(1_000);
+        PeerId next = others(leader).get(0);
+        cluster.await(cluster.transferLeadership(leader, next), SOON);
+        run(30_000);
+        long committed = cluster.status(next).commitIndex();
+        run(570_000);
+        assertThat(cluster.status(next).commitIndex() - committed).isBetween(4L, 10L);
+        long sent = simulation.network().sent();
+        run(100_000);
+        assertThat(simulation.network().sent()).isEqualTo(sent);
+        assertFiresAfter(300_000, next, "a");
+    }
+
+    @Test
     void aLeaseGetsItsWholeTimeAgainAfterAnOutageOfAll() {
         for (boolean hasSnapshot : List.of(false, true)) {
             PeerId leader = startWithLeases(3);
