@@ -27,7 +27,8 @@ final class Restart {
         process.start();
         try {
             while (!process.logLines().contains(ANSWERED)) {
-                if (process.process().waitFor(10, TimeUnit.MILLISECONDS) || System.nanoTime() - began > WAIT_NANOS_MAX) {
+                if (process.process().waitFor(10, TimeUnit.MILLISECONDS)
+                        || System.nanoTime() - began > WAIT_NANOS_MAX) {
                     throw new IOException("the restart failed: " + process.logLines());
                 }
             }

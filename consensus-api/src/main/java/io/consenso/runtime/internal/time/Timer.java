@@ -15,7 +15,8 @@ import java.util.List;
  * @param leaseNanos the length of a lease; 0 for the other kind
  * @param restartLimitNanos see {@link LeaseClock#restartLimit}; 0 for the other kind
  */
-public record Timer(String name, Kind kind, long due, long number, long leaseNanos, long restartLimitNanos, Bytes command) {
+public record Timer(
+        String name, Kind kind, long due, long number, long leaseNanos, long restartLimitNanos, Bytes command) {
     /** The clock of a timer. */
     public enum Kind {
         LOG_TIME,

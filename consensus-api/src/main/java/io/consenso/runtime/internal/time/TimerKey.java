@@ -35,8 +35,10 @@ record TimerKey(Timer.Kind kind, long due, long number) implements Comparable<Ti
     static byte[] valueOf(Timer timer) {
         byte[] name = timer.name().getBytes(StandardCharsets.UTF_8);
         boolean isLease = timer.kind() == Timer.Kind.LEASE;
-        ByteBuffer out = ByteBuffer.allocate(
-                (isLease ? 2 * Long.BYTES : 0) + Integer.BYTES + name.length + timer.command().length());
+        ByteBuffer out = ByteBuffer.allocate((isLease ? 2 * Long.BYTES : 0)
+                + Integer.BYTES
+                + name.length
+                + timer.command().length());
         if (isLease) {
             out.putLong(timer.leaseNanos()).putLong(timer.restartLimitNanos());
         }

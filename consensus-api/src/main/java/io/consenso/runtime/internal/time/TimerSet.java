@@ -140,7 +140,9 @@ final class TimerSet implements TimerStore {
                 .setName(timer.name())
                 .setCommand(UnsafeByteOperations.unsafeWrap(timer.command().asByteBuffer()));
         return timer.kind() == Timer.Kind.LEASE
-                ? stored.setLeaseNanos(timer.leaseNanos()).setDueNanos(timer.due()).setRestartLimitNanos(timer.restartLimitNanos())
+                ? stored.setLeaseNanos(timer.leaseNanos())
+                        .setDueNanos(timer.due())
+                        .setRestartLimitNanos(timer.restartLimitNanos())
                 : stored.setAtMillis(timer.due());
     }
 

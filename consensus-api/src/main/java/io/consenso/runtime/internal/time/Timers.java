@@ -79,7 +79,8 @@ public final class Timers {
             throw new ConsensusException.Rejected("a timer has " + length + " bytes; at most " + Effects.BYTES_MAX);
         }
         // A slice would keep a whole entry in memory.
-        Timer timer = new Timer(name, kind, due, nextNumber++, leaseNanos, restartLimitNanos, Bytes.wrap(command.toArray()));
+        Timer timer =
+                new Timer(name, kind, due, nextNumber++, leaseNanos, restartLimitNanos, Bytes.wrap(command.toArray()));
         set.requireRoom(timer);
         return timer;
     }
@@ -152,7 +153,14 @@ public final class Timers {
                 return take(lease);
             }
             // With a new number, because a snapshot keeps only the order of the timers.
-            store(new Timer(lease.name(), Kind.LEASE, end, nextNumber++, lease.leaseNanos(), lease.restartLimitNanos(), lease.command()));
+            store(new Timer(
+                    lease.name(),
+                    Kind.LEASE,
+                    end,
+                    nextNumber++,
+                    lease.leaseNanos(),
+                    lease.restartLimitNanos(),
+                    lease.command()));
         }
         return null;
     }
@@ -229,7 +237,13 @@ public final class Timers {
     private Timer decode(StoredTimer stored) {
         Bytes command = Bytes.wrap(stored.getCommand().toByteArray());
         return stored.hasLeaseNanos()
-                ? create(stored.getName(), Kind.LEASE, stored.getDueNanos(), stored.getLeaseNanos(), stored.getRestartLimitNanos(), command)
+                ? create(
+                        stored.getName(),
+                        Kind.LEASE,
+                        stored.getDueNanos(),
+                        stored.getLeaseNanos(),
+                        stored.getRestartLimitNanos(),
+                        command)
                 : create(stored.getName(), stored.getAtMillis(), command);
     }
 }

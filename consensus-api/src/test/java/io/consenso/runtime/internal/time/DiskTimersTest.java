@@ -85,7 +85,14 @@ class DiskTimersTest {
                 long due = random.nextInt(50) == 0 ? EXTREMES[random.nextInt(3)] : random.nextInt(200);
                 Bytes command = Bytes.wrap(new byte[random.nextInt(100) == 0 ? 100_000 : 500]);
                 Timer timer = kind() == Timer.Kind.LEASE
-                        ? new Timer(name, Timer.Kind.LEASE, due, nextNumber++, random.nextInt(9), random.nextInt(99), command)
+                        ? new Timer(
+                                name,
+                                Timer.Kind.LEASE,
+                                due,
+                                nextNumber++,
+                                random.nextInt(9),
+                                random.nextInt(99),
+                                command)
                         : new Timer(name, Timer.Kind.LOG_TIME, due, nextNumber++, 0, 0, command);
                 both(store -> store.put(timer));
             }
