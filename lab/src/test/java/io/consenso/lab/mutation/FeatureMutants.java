@@ -161,6 +161,20 @@ final class FeatureMutants {
                                 "")
                         .foundBy("LeaseTimerTest#aLeaseGetsItsWholeTimeAgainUnderANewLeader"),
                 mutant(
+                                "lease-restarts-for-ever",
+                                "A lease ends although leaders change faster than it lasts.",
+                                "LeaseClock",
+                                "provenNanos >= lease.restartLimitNanos()",
+                                "false")
+                        .foundBy("LeaseTimerTest#aLeaseEndsThoughLeadersChangeFasterThanItLasts"),
+                mutant(
+                                "idle-leader-records-no-lease-time",
+                                "After a change of leader, an idle leader records how much time has passed.",
+                                "LeaseClock",
+                                "hasLeaderChanged = leadership != NO_LEADERSHIP;",
+                                "")
+                        .foundBy("LeaseTimerTest#aLeaseEndsThoughLeadersChangeFasterThanItLasts"),
+                mutant(
                                 "lease-ends-unconfirmed",
                                 "A lease ends only after its leader has committed a later entry.",
                                 "LeaseClock",

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.ReservedRows.Family;
+import io.consenso.internal.disk.RowChecksum;
 import io.consenso.runtime.proto.StoredEventRun;
 import io.consenso.runtime.proto.StoredFeed;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,7 @@ final class DiskEvents implements OlderEvents {
                 .array();
         byte[] value = block.events().toArray();
         rows.append(Family.EVENTS, key, value);
-        Run added = new Run(block.end(), value.length, checksum(key, value), block.firstMillis(), block.lastMillis());
+        Run added = new Run(block.end(), value.length, RowChecksum.of(key, value), block.firstMillis(), block.lastMillis());
         Run last = runs.peekLast();
         runs.add(
                 last == null || isComplete(last, added)
@@ -149,13 +149,6 @@ final class DiskEvents implements OlderEvents {
         return key.putLong(place.index()).putInt(place.ordinal());
     }
 
-    private static long checksum(byte[] key, byte[] value) {
-        var crc = new CRC32C();
-        crc.update(key);
-        crc.update(value);
-        return crc.getValue();
-    }
-
     /** See {@link Feed#digestible}. */
     ReplicatedState.Snapshot digestible() {
         long appended = runs.stream().mapToLong(Run::checksum).sum();
@@ -166,7 +159,7 @@ final class DiskEvents implements OlderEvents {
                 long difference = appended;
                 for (var found = view.all(Family.EVENTS).iterator(); found.hasNext(); ) {
                     Map.Entry<byte[], byte[]> row = found.next();
-                    difference -= checksum(row.getKey(), row.getValue());
+                    difference -= RowChecksum.of(row.getKey(), row.getValue());
                     // Throws if the check is cancelled.
                     out.write(row.getKey(), 0, 0);
                 }
