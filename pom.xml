@@ -71,8 +71,9 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Surefire refers to it late; it must exist where JaCoCo does not set it. -->
     <argLine/>
-    <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU. -->
-    <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m</test.jvm>
+    <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU.
+         Huge pages save page faults; only Linux knows that option. -->
+    <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm>
     <consenso.seeds.percent>100</consenso.seeds.percent>
     <!-- -Djacoco.skip=false writes reports of the coverage to target/site/jacoco. -->
     <jacoco.skip>true</jacoco.skip>
