@@ -61,9 +61,13 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
             return null;
         }
         Map.Entry<K, V> row = index.table().decode(Map.entry(key, value));
-        return Arrays.equals(index.entryOf(key, row), entry)
-                ? new Found<>(key, IndexedBatch.size(key, value), row)
-                : null;
+        byte[] own = index.entryOf(key, row);
+        if (Arrays.equals(own, entry)) {
+            return new Found<>(key, IndexedBatch.size(key, value), row);
+        } else if (own != null) {
+            StaleEntries.requirePutAgain(index, key, stored.get(index.family(), own));
+        }
+        return null;
     }
 
     /** Only the deletion of a range explains an entry that does not fit its row. Returns the keys that it covers. */

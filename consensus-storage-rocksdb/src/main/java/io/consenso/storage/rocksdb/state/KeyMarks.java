@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyMarks {
     private static final String PREFIX = "k";
 
+    /** The mark of rows from a stream. Only their first and their last key can be checked. */
+    private static final String UNKNOWN = "?";
+
     private final StateDatabase database;
     private final IndexedBatch batch;
 
@@ -38,32 +41,30 @@ final class KeyMarks {
                 .toList();
     }
 
-    /** The constructor gets any one form of a table. The steps tell which one the version has. */
+    /**
+     * The constructor gets any one form of a table. A version has the form that the next step reads or drops. Without such a
+     * step, it has the declared form, unless a step has replaced that: then it has the form that was written last.
+     */
     private static Table<?, ?> formOf(Table<?, ?> declared, int version, List<MigrationStep> steps) {
-        Table<?, ?> form = declared;
+        int firstRead = Integer.MAX_VALUE;
+        MigrationStep lastWriter = null;
         for (MigrationStep step : steps) {
             Table<?, ?> source = step.source();
             Table<?, ?> before = source == null ? step.target() : source;
-            if (!before.name().equals(declared.name())) {
-                continue;
-            } else if (step.version() > version) {
-                return before;
-            } else if (before.keyLayout().equals(form.keyLayout())) {
-                form = resultOf(step.version(), form, steps);
+            if (before.name().equals(declared.name())) {
+                if (step.version() > version) {
+                    return before;
+                } else if (before.keyLayout().equals(declared.keyLayout())) {
+                    firstRead = Math.min(firstRead, step.version());
+                }
+            }
+            if (step.version() <= version
+                    && source != null
+                    && step.target().name().equals(declared.name())) {
+                lastWriter = step;
             }
         }
-        return form;
-    }
-
-    private static Table<?, ?> resultOf(int version, Table<?, ?> table, List<MigrationStep> steps) {
-        for (MigrationStep step : steps) {
-            if (step.version() == version
-                    && step.source() != null
-                    && step.target().name().equals(table.name())) {
-                return step.target();
-            }
-        }
-        return table;
+        return lastWriter != null && lastWriter.version() >= firstRead ? lastWriter.target() : declared;
     }
 
     /** Throws {@link IllegalStateException} unless the table finds its rows. Saves the batch. */
@@ -72,8 +73,9 @@ final class KeyMarks {
         String stored = mark == null ? "" : Bytes.wrap(mark).toUtf8();
         if (stored.equals(table.keyLayout())) {
             return;
-        }
-        if (!KeyCodec.canRead(table.keyLayout(), stored)
+        } else if (stored.equals(UNKNOWN)) {
+            requireEnds(table, version);
+        } else if (!KeyCodec.canRead(table.keyLayout(), stored)
                 && ends(table).findAny().isPresent()) {
             throw changed(table, describe(stored), version, null);
         }
@@ -81,8 +83,12 @@ final class KeyMarks {
         batch.save();
     }
 
-    /** Follows a stream, which has no layouts. So only the first and the last key can be checked. Saves the batch. */
-    void adopt(Table<?, ?> table, int version) {
+    /** Follows a stream, which has no layouts. The first build that declares such a table checks it. */
+    void forget(String table) {
+        set(table, UNKNOWN);
+    }
+
+    private void requireEnds(Table<?, ?> table, int version) {
         try {
             if (!table.keyLayout().isEmpty()) {
                 ends(table).forEach(table::decodeKey);
@@ -90,8 +96,6 @@ final class KeyMarks {
         } catch (IllegalArgumentException e) {
             throw changed(table, "other fields", version, e);
         }
-        set(table.name(), table.keyLayout());
-        batch.save();
     }
 
     /** Follows the last part of a migration. */

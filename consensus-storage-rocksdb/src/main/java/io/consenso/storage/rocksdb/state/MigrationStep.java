@@ -113,7 +113,12 @@ public final class MigrationStep {
         });
     }
 
-    /** Returns a step that removes all rows of a table, and frees their files. Other steps of the version may read it. */
+    /**
+     * Returns a step that removes all rows of a table, and frees their files. Other steps of the version may read it.
+     *
+     * @param table the form before this version. If commands then use its name with other keys, pass that form to the
+     *     constructor of the state machine
+     */
     public static MigrationStep drop(int version, Table<?, ?> table) {
         return new MigrationStep(version, null, table, false, (key, value) -> List.of());
     }

@@ -171,20 +171,25 @@ final class OpenTables {
         } finally {
             loader.end();
         }
-        KeyMarks.tablesOf(ofStream, declared, plan.steps())
-                .forEach(table -> new KeyMarks(database, batch).adopt(table, ofStream));
+        familyNames().stream().filter(Table::isName).forEach(new KeyMarks(database, batch)::forget);
+        batch.save();
+        requireKeys(ofStream);
         migration = RunningMigration.load(database, batch);
         storeVersion(ofStream);
         batch.write();
     }
 
-    private void deleteAllRows() {
-        SnapshotView before = view(0, (query, view) -> query);
+    private List<String> familyNames() {
+        SnapshotView view = view(0, (query, ignored) -> query);
         try {
-            before.familyNames().forEach(table -> batch.deleteRange(table, KeyRange.ALL));
+            return view.familyNames();
         } finally {
-            before.release();
+            view.release();
         }
+    }
+
+    private void deleteAllRows() {
+        familyNames().forEach(table -> batch.deleteRange(table, KeyRange.ALL));
         new IndexMarks(batch).revokeAll();
         batch.save();
     }

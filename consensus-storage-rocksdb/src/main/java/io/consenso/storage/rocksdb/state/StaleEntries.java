@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -55,7 +56,7 @@ final class StaleEntries {
      *
      * @param deleted contains the keys of their rows
      * @param unchecked the entries that the sweep has not reached
-     * @param repeats whether a range was deleted after the sweep began
+     * @param repeats whether the entries that it has passed may include stale ones
      */
     private record Sweep(KeyRange deleted, KeyRange unchecked, boolean repeats) {
         static @Nullable Sweep decode(byte @Nullable [] stored) {
@@ -184,24 +185,46 @@ final class StaleEntries {
     private @Nullable Sweep sweepPart(TableIndex<?, ?, ?> index, Sweep sweep) {
         List<Map.Entry<byte[], byte[]>> part =
                 batch.scan(index.family(), sweep.unchecked()).limit(checks).toList();
+        boolean repeats = sweep.repeats();
         for (Map.Entry<byte[], byte[]> entry : part) {
-            if (sweep.deleted().contains(entry.getValue()) && isStale(index, entry.getKey(), entry.getValue())) {
-                batch.put(index.family(), entry.getKey(), null);
+            if (sweep.deleted().contains(entry.getValue()) && !trySweep(index, entry.getKey(), entry.getValue())) {
+                repeats = true;
             }
         }
         if (part.size() == checks) {
             byte[] last = part.get(part.size() - 1).getKey();
-            return new Sweep(sweep.deleted(), KeyRange.ALL.after(last), sweep.repeats());
+            return new Sweep(sweep.deleted(), KeyRange.ALL.after(last), repeats);
         }
-        return sweep.repeats() ? new Sweep(sweep.deleted(), KeyRange.ALL, false) : null;
+        return repeats ? new Sweep(sweep.deleted(), KeyRange.ALL, false) : null;
     }
 
-    private boolean isStale(TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
+    /** Removes an entry if it is stale. Returns false if this build cannot tell, so that a corrected one must. */
+    private boolean trySweep(TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
+        byte[] value = batch.get(index.table().name(), key);
         try {
-            return !index.gives(entry, key, batch.get(index.table().name(), key));
-        } catch (RuntimeException e) {
-            // A row that this build cannot decode must not halt the replica. Each read of the entry throws the same.
+            byte[] own = value == null ? null : index.entryOf(key, value);
+            if (!Arrays.equals(own, entry)) {
+                if (own != null) {
+                    requirePutAgain(index, key, batch.get(index.family(), own));
+                }
+                batch.put(index.family(), entry, null);
+            }
+            return true;
+        } catch (Exception e) {
+            // This must not halt the replica. Each read of the entry throws the same.
             return false;
+        }
+    }
+
+    /**
+     * Checks a row that an entry names, but does not fit. If the row was put again, that has stored its own entry. Otherwise
+     * the functions have changed, and the other entry is not stale.
+     *
+     * @param owner the value of the entry that this build computes for the row
+     */
+    static void requirePutAgain(TableIndex<?, ?, ?> index, byte[] key, byte @Nullable [] owner) {
+        if (!Arrays.equals(owner, key)) {
+            throw Indexes.changed(index);
         }
     }
 

@@ -129,4 +129,53 @@ class KeyMarksTest {
 
         assertThatThrownBy(() -> next.versionRaised(2)).hasMessageContaining(REMEDY);
     }
+
+    @Test
+    void aTableThatIsDroppedAndFilledLaterHasTheKeysOfThatStep() throws IOException {
+        Table<Long, Long> source = Table.of("source", long.class, Codec.LONG);
+        ScriptedMachine machine = filled(Builds.machine(
+                List.of(FIRST, source),
+                List.of(),
+                MigrationStep.drop(2, FIRST),
+                MigrationStep.fill(3, source, NUMBERS, Map::of)));
+        machine.run(tables -> tables.put(source, 2L, 3L));
+
+        migrateTwice(machine);
+
+        machine.run(tables -> assertThat(tables.get(NUMBERS, 2L)).contains(3L));
+    }
+
+    @Test
+    void fieldsMayBeRenamedBetweenTwoSteps() throws IOException {
+        ScriptedMachine machine = builds.open(with(
+                NUMBERS,
+                MigrationStep.fill(2, NUMBERS, FIRST, (key, value) -> Map.of(new Key(1, key, State.DONE), value)),
+                MigrationStep.fill(3, table(Renamed.class), table(int.class), (key, value) -> Map.of(2, value))));
+        machine.run(tables -> tables.put(NUMBERS, 2L, 3L));
+
+        migrateTwice(machine);
+
+        machine.run(tables -> assertThat(tables.get(table(int.class), 2)).contains(3L));
+    }
+
+    private static void migrateTwice(ScriptedMachine machine) {
+        for (int version = 2; version <= 3; version++) {
+            machine.migrating()
+                    .applyPart(version, machine.migrating().planPart(version, 9).changes());
+            machine.versionRaised(version);
+        }
+    }
+
+    @Test
+    void aTableThatAStreamBringsToABuildWithoutItIsCheckedWhenItReturns() throws IOException {
+        ScriptedMachine without = builds.stream(filled(with(FIRST)), with(ScriptedMachine.A));
+        assertThatThrownBy(() -> builds.restart(without, with(NUMBERS))).hasMessageContaining(REMEDY);
+
+        ScriptedMachine next = builds.restart(without, with(FIRST));
+
+        next.run(tables ->
+                assertThat(tables.get(FIRST, new Key(1, 2, State.DONE))).contains(3L));
+        assertThatThrownBy(() -> builds.restart(next, with(table(Swapped.class))))
+                .hasMessageContaining(REMEDY);
+    }
 }
