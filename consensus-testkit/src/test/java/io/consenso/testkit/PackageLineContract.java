@@ -107,9 +107,12 @@ public abstract class PackageLineContract {
         for (String name : line) {
             assertThat(topLevelClasses(name)).as(name).hasSizeBetween(1, CLASSES_MAX);
         }
-        assertThat(topLevelClasses(exported).filter(type -> !type.getModifiers().contains(JavaModifier.PUBLIC)))
-                .as(exported)
-                .hasSizeLessThanOrEqualTo(CLASSES_MAX);
+        for (String name :
+                compiled.stream().map(JavaClass::getPackageName).distinct().toList()) {
+            assertThat(topLevelClasses(name).filter(type -> !type.getModifiers().contains(JavaModifier.PUBLIC)))
+                    .as(name)
+                    .hasSizeLessThanOrEqualTo(CLASSES_MAX);
+        }
     }
 
     @Test

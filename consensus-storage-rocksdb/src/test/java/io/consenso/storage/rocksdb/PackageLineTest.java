@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import io.consenso.storage.rocksdb.internal.file.Logging;
 import io.consenso.storage.rocksdb.migration.Migration;
 import io.consenso.storage.rocksdb.migration.MigrationException;
+import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.testkit.PackageLineContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,10 @@ class PackageLineTest extends PackageLineContract {
             "snapshot",
             "group",
             "upkeep",
-            "opening");
+            "opening",
+            "rows",
+            "database",
+            "batch");
 
     /** Public types that cannot move, and that count as a part of the first package. */
     private static final Class<?>[] BASE = {
@@ -88,6 +92,7 @@ class PackageLineTest extends PackageLineContract {
     @Test
     void theInternalsLogUnderTheNameOfThePublicClass() {
         assertThat(Logging.NAME).isEqualTo(RocksStorage.class.getName());
+        assertThat(Logging.STATE_NAME).isEqualTo(RocksStateMachine.class.getName());
     }
 
     private void assertImportsOnly(DescribedPredicate<JavaClass> origin, DescribedPredicate<JavaClass> allowed) {

@@ -43,60 +43,60 @@ class TablesMutantTest {
             mutant(
                     "rejected-writes-kept",
                     "A command that throws leaves no change.",
-                    "OpenTables",
+                    "state/OpenTables",
                     "batch.rollBack();",
                     ""),
             mutant(
                     "get-misses-pending-writes",
                     "A command reads the writes that wait in the batch.",
-                    "IndexedBatch",
+                    "internal/batch/IndexedBatch",
                     "row == null ? database.get(null, family, key) : row.value",
                     "database.get(null, family, key)"),
             mutant(
                     "scan-misses-pending-writes",
                     "A scan sees the writes of its command.",
-                    "Scan",
+                    "internal/batch/Scan",
                     "if (written == null) {",
                     "if (true) {"),
             mutant(
                     "scan-misses-buffered-writes",
                     "A scan sees the writes of earlier commands.",
-                    "IndexedBatch",
+                    "internal/batch/IndexedBatch",
                     "write(family); Scan.Source stored",
                     "Scan.Source stored"),
             mutant(
                     "small-batch-not-written",
                     "Views and captures contain all earlier entries.",
-                    "IndexedBatch",
+                    "internal/batch/IndexedBatch",
                     "List.copyOf(saved.keySet()).forEach(this::write);",
                     "if (savedBytes > 1000) { List.copyOf(saved.keySet()).forEach(this::write); }"),
             mutant(
                     "capture-without-flush",
                     "A capture contains the memtables, because there is no write-ahead log.",
-                    "StateDatabase",
+                    "internal/database/StateDatabase",
                     "(true), families.handles()",
                     "(true), List.of(families.findOrCreate(OWN_FAMILY))"),
             mutant(
                     "gap-hides-later-row",
                     "A put takes its key out of the gap that scans jump over.",
-                    "FamilyReader",
+                    "internal/database/FamilyReader",
                     "row.value == null ? List.of() : split(row.key)",
                     "List.of()"),
             mutant(
                     "rejected-deletion-kept",
                     "A command that throws deletes no range.",
-                    "IndexedBatch",
+                    "internal/batch/IndexedBatch",
                     "deleted.clear();",
                     ""),
             mutant(
                     "index-keeps-former-entry",
                     "A put removes the entries of the former value from the indexes.",
-                    "Indexes",
+                    "state/Indexes",
                     "if (gone != null) {",
                     "if (false) {"));
 
     private static Mutant mutant(String name, String rule, String file, String original, String replacement) {
-        return new Mutant(name, rule, "io/consenso/storage/rocksdb/state/" + file + ".java", original, replacement);
+        return new Mutant(name, rule, "io/consenso/storage/rocksdb/" + file + ".java", original, replacement);
     }
 
     @Tag("long")

@@ -5,6 +5,11 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
+import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.Fields;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -43,7 +48,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
         requireOwner();
-        return table.decodeValue(batch.get(database.familyOf(table), table.encodeKey(key)));
+        return table.decodeValue(batch.get(database.familyOf(table.name()), table.encodeKey(key)));
     }
 
     @Override
@@ -60,7 +65,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> Stream<Map.Entry<K, V>> scan(Range<K, V> range) {
         requireOwner();
-        database.requireNamed(range.table());
+        database.requireNamed(range.table().name());
         return indexes.scan(this, range);
     }
 
@@ -91,9 +96,9 @@ final class CommandTables implements Tables, Indexes.Rows {
     /** Makes all checks first, because the application may catch a rejection and go on. */
     private void write(Table<?, ?> table, byte[] key, byte @Nullable [] value) {
         requireOwner();
-        String family = database.familyOf(table);
+        String family = database.familyOf(table.name());
         List<Indexes.Change> changes = indexes.changes(batch, family, key, value);
-        long bytes = IndexedBatch.size(key, value);
+        long bytes = Row.size(key, value);
         for (int i = 0; i < changes.size(); i++) {
             bytes += changes.get(i).entry().heapBytes();
         }
@@ -124,7 +129,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> void deleteRange(Range<K, V> range) {
         requireOwner();
-        String table = database.familyOf(range.table());
+        String table = database.familyOf(range.table().name());
         TableIndex<?, K, V> index = range.index();
         KeyRange keys = range.keys();
         List<TableIndex<?, ?, ?>> ofTable = indexes.of(table);
@@ -134,7 +139,7 @@ final class CommandTables implements Tables, Indexes.Rows {
             rows.forEach(key -> write(range.table(), key, null));
         } else if (!keys.isEmpty()) {
             database.requireRangeDeletion(table);
-            requireRoom((1 + ofTable.size()) * IndexedBatch.size(keys.lower, keys.upper));
+            requireRoom((1 + ofTable.size()) * Row.size(keys.lower, keys.upper));
             erase(table, keys);
             for (TableIndex<?, ?, ?> next : ofTable) {
                 if (leavesEntries) {
@@ -153,7 +158,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         for (Iterator<Map.Entry<byte[], byte[]>> found = rows(table, range).iterator(); found.hasNext(); ) {
             Map.Entry<byte[], byte[]> row = found.next();
             keys.add(row.getKey());
-            bytes += IndexedBatch.size(row.getKey(), row.getValue());
+            bytes += Row.size(row.getKey(), row.getValue());
             if (keys.size() > SMALL_RANGE_ROWS_MAX || bytes > SMALL_RANGE_BYTES_MAX) {
                 return null;
             }

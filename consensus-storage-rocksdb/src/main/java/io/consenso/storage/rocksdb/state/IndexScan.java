@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
@@ -63,7 +65,7 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
         Map.Entry<K, V> row = index.table().decode(Map.entry(key, value));
         byte[] own = index.entryOf(key, row);
         if (Arrays.equals(own, entry)) {
-            return new Found<>(key, IndexedBatch.size(key, value), row);
+            return new Found<>(key, Row.size(key, value), row);
         } else if (own != null) {
             StaleEntries.requirePutAgain(index, key, stored.get(index.family(), own));
         }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.rows.Fields;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,8 +81,8 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
         int version = Fields.readInt(in);
         List<Pass> passes = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {
-            String source = Fields.readTableName(in);
-            String target = Fields.readTableName(in);
+            String source = readTableName(in);
+            String target = readTableName(in);
             int kind = Fields.readInt(in);
             String definition = kind == INDEXES ? Fields.readText(in) : "";
             String keys = kind >= WITH_KEYS ? Fields.readText(in) : "";
@@ -88,8 +90,17 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
         }
         List<String> drops = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {
-            drops.add(Fields.readTableName(in));
+            drops.add(readTableName(in));
         }
         return new MigrationLayout(version, passes, drops);
+    }
+
+    /** Reads the name of a table or of an index. */
+    private static String readTableName(ByteBuffer in) {
+        String name = Fields.readText(in);
+        if (!ColumnFamilies.isTable(name) && !TableIndex.isFamily(name)) {
+            throw new IllegalArgumentException("a record of a migration has an invalid name of a table");
+        }
+        return name;
     }
 }

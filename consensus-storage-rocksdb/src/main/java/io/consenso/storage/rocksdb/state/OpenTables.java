@@ -5,6 +5,10 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.Effects;
 import io.consenso.MigratingState;
+import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -171,7 +175,7 @@ final class OpenTables {
         } finally {
             loader.end();
         }
-        familyNames().stream().filter(Table::isName).forEach(new KeyMarks(database, batch)::forget);
+        familyNames().stream().filter(ColumnFamilies::isTable).forEach(new KeyMarks(database, batch)::forget);
         batch.save();
         requireKeys(ofStream);
         migration = RunningMigration.load(database, batch);

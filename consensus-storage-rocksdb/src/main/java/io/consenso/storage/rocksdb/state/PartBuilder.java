@@ -4,6 +4,11 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.MigratingState;
+import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.Fields;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;

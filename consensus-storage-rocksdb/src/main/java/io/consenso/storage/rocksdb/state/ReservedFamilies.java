@@ -3,6 +3,11 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.internal.disk.ReservedRows;
+import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.io.IOError;
 import java.io.IOException;
 import java.util.List;
@@ -14,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the rows of the library in column families whose names no table, index or shadow can have. */
 final class ReservedFamilies implements ReservedRows {
-    static final String TIMER_NAMES = "$timer-names";
-
     private final Supplier<Optional<StateDatabase>> database;
     private final Supplier<IndexedBatch> batch;
     private final Supplier<SnapshotView> views;
@@ -31,7 +34,7 @@ final class ReservedFamilies implements ReservedRows {
     private static String nameOf(Family family) {
         return switch (family) {
             case TIMERS -> "$timers";
-            case TIMER_NAMES -> TIMER_NAMES;
+            case TIMER_NAMES -> ColumnFamilies.TIMER_NAMES;
             case EVENTS -> "$events";
         };
     }

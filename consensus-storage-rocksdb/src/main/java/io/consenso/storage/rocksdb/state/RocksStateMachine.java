@@ -15,6 +15,10 @@ import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
+import io.consenso.storage.rocksdb.internal.database.DatabaseMetrics;
+import io.consenso.storage.rocksdb.internal.database.LiveFiles;
+import io.consenso.storage.rocksdb.internal.database.OwnChecksums;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -337,7 +341,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     public final void open(Path live) throws IOException {
         close();
         IndexPlan checked = plan();
-        StateDatabase database = StateDatabase.open(live, declared, this);
+        StateDatabase database = StateDatabase.open(live, new MachineTuning(this, declared));
         try {
             open = new OpenTables(database, declared.values(), checked);
         } catch (IOError e) {

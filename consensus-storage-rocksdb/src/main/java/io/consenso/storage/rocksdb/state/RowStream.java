@@ -3,6 +3,8 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -81,7 +83,9 @@ final class RowStream {
         for (int kind = in.readUnsignedByte(); kind != END; kind = in.readUnsignedByte()) {
             if (kind == TABLE) {
                 String name = readField(in).toUtf8();
-                table = Table.isName(name) || (hasShadows && ColumnFamilies.isShadow(name)) ? Table.raw(name) : null;
+                table = ColumnFamilies.isTable(name) || (hasShadows && ColumnFamilies.isShadow(name))
+                        ? Table.raw(name)
+                        : null;
             } else if (kind == ROW && table != null) {
                 loader.put(table, readField(in), readField(in));
             } else {

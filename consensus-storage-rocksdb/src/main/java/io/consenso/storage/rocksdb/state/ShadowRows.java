@@ -3,6 +3,11 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
+import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.rows.Fields;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -4,6 +4,9 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.internal.query.RunningQuery;
+import io.consenso.storage.rocksdb.internal.batch.Scan;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
@@ -60,7 +63,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
 
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
-        return table.decodeValue(get(database.familyOf(table), table.encodeKey(key)));
+        return table.decodeValue(get(database.familyOf(table.name()), table.encodeKey(key)));
     }
 
     @Override
@@ -81,7 +84,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
 
     @Override
     public <K, V> Stream<Map.Entry<K, V>> scan(Range<K, V> range) {
-        database.requireNamed(range.table());
+        database.requireNamed(range.table().name());
         return indexes.scan(this, range);
     }
 

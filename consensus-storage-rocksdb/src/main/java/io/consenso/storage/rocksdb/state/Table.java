@@ -4,6 +4,8 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +44,7 @@ public final class Table<K, V> {
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores; not {@code default}
      */
     public static <K, V> Table<K, V> of(String name, Codec<K> keys, Codec<V> values) {
-        if (!isName(name)) {
+        if (!ColumnFamilies.isTable(name)) {
             throw new IllegalArgumentException("the name of a table has 1 to 64 letters, digits, dots, hyphens and"
                     + " underscores, and is not 'default': " + name);
         }
@@ -75,10 +77,6 @@ public final class Table<K, V> {
     /** Returns any column family as a table of bytes. */
     static Table<Bytes, Bytes> raw(String family) {
         return new Table<>(family, Codec.BYTES, Codec.BYTES);
-    }
-
-    static boolean isName(String name) {
-        return name.matches("[A-Za-z0-9._-]{1,64}") && !name.equals(StateDatabase.OWN_FAMILY);
     }
 
     public String name() {

@@ -3,6 +3,9 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.ConsensusException;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.rows.Fields;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -58,7 +61,7 @@ public final class TableIndex<I, K, V> {
 
     static <I, K, V> TableIndex<I, K, V> of(
             Table<K, V> table, String name, Class<I> type, BiFunction<? super K, ? super V, ? extends I> keyOfRow) {
-        if (!Table.isName(name)) {
+        if (!ColumnFamilies.isTable(name)) {
             throw new IllegalArgumentException("the name of an index has the form of that of a table: " + name);
         }
         return new TableIndex<>(
@@ -72,7 +75,9 @@ public final class TableIndex<I, K, V> {
 
     static boolean isFamily(String name) {
         int at = name.indexOf(SEPARATOR);
-        return at >= 0 && Table.isName(name.substring(0, at)) && Table.isName(name.substring(at + 1));
+        return at >= 0
+                && ColumnFamilies.isTable(name.substring(0, at))
+                && ColumnFamilies.isTable(name.substring(at + 1));
     }
 
     /**

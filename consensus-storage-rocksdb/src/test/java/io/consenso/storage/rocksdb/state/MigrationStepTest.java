@@ -11,6 +11,8 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.MigratingState;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.Fields;
 import io.consenso.testkit.input.AnyInput;
 import io.consenso.testkit.trial.Seeds;
 import java.io.ByteArrayInputStream;

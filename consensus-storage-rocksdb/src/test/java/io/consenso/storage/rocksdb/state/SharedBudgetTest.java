@@ -14,6 +14,10 @@ import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.internal.budget.StateBudget;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -319,7 +323,7 @@ class SharedBudgetTest {
 
     private static StateDatabase openDatabase(Path live) {
         try {
-            return StateDatabase.open(live, Map.of(B.name(), B), new ScriptedMachine(B));
+            return StateDatabase.open(live, new MachineTuning(new ScriptedMachine(B), Map.of(B.name(), B)));
         } catch (IOException e) {
             throw new AssertionError(e);
         }

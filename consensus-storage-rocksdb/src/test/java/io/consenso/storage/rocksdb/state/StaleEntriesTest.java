@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.storage.rocksdb.NativeLibrary;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

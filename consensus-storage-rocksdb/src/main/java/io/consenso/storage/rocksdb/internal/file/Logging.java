@@ -6,5 +6,8 @@ package io.consenso.storage.rocksdb.internal.file;
 public final class Logging {
     public static final String NAME = "io.consenso.storage.rocksdb.RocksStorage";
 
+    /** The name of the logger of the state machines. */
+    public static final String STATE_NAME = "io.consenso.storage.rocksdb.state.RocksStateMachine";
+
     private Logging() {}
 }

@@ -1,9 +1,11 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import io.consenso.ForeignText;
 import io.consenso.spi.Surroundings;
+import io.consenso.storage.rocksdb.internal.file.Logging;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -22,7 +24,7 @@ import org.slf4j.Logger;
  * blocks, so a thread runs while there is work. Deleting the files directly would take rows from open snapshots.
  */
 final class RangeCompactions {
-    private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
+    private static final Logger LOG = ForeignText.logger(Logging.STATE_NAME);
 
     /** A compaction also rewrites the files at both ends of the range. So it pays only for this much, or half a table. */
     private static final long LARGE_BYTES = 64 << 20;

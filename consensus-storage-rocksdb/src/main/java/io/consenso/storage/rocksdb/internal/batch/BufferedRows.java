@@ -1,7 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.batch;
 
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

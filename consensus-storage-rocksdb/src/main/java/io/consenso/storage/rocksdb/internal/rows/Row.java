@@ -1,24 +1,31 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.rows;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A write that is not in RocksDB yet. Its key alone determines equality and order. */
-final class Row implements Comparable<Row> {
-    final byte[] key;
+public final class Row implements Comparable<Row> {
+    /** What a write takes in the heap besides its key and its value. */
+    private static final int WRITE_OVERHEAD_BYTES = 128;
+
+    public final byte[] key;
 
     /** Null if the row deletes the key. */
-    final byte @Nullable [] value;
+    public final byte @Nullable [] value;
 
-    Row(byte[] key, byte @Nullable [] value) {
+    public Row(byte[] key, byte @Nullable [] value) {
         this.key = key;
         this.value = value;
     }
 
-    long heapBytes() {
-        return IndexedBatch.size(key, value);
+    public static long size(byte[] key, byte @Nullable [] value) {
+        return (long) WRITE_OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
+    }
+
+    public long heapBytes() {
+        return size(key, value);
     }
 
     @Override

@@ -1,7 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.PlainTableConfig;
@@ -14,9 +15,9 @@ final class PlainTables {
     /** Whether a plain table has a prefix extractor, by its name. */
     private final Map<String, Boolean> hasPrefixes = new ConcurrentHashMap<>();
 
-    void note(Table<?, ?> table, TuningCheck.TableOptions options) {
+    void note(String table, TuningCheck.TableOptions options) {
         if (options.tableFormatConfig() instanceof PlainTableConfig) {
-            hasPrefixes.put(table.name(), options.hasPrefixes());
+            hasPrefixes.put(table, options.hasPrefixes());
         }
     }
 

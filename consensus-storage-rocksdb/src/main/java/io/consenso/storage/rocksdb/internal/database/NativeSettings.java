@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import io.consenso.storage.rocksdb.internal.budget.MemtableLimit;
 import io.consenso.storage.rocksdb.internal.budget.SharedFiles;
@@ -14,9 +14,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -33,7 +32,7 @@ final class NativeSettings implements AutoCloseable {
     private static final long MIB = 1L << 20;
 
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
-    private final RocksStateMachine<?, ?, ?, ?> machine;
+    private final Tuning tuning;
     private final Path directory;
     private final SharedMemory memory;
     private final SharedMemory.Natives shared;
@@ -44,12 +43,13 @@ final class NativeSettings implements AutoCloseable {
     private boolean limitsOwnMemtables;
     private boolean limitsOwnFiles;
 
-    NativeSettings(RocksStateMachine<?, ?, ?, ?> machine, Path directory) {
-        this.machine = machine;
+    NativeSettings(Tuning tuning, Path directory) {
+        this.tuning = tuning;
         this.directory = directory;
         StateBudget budget = StateBudget.find(directory);
         files = budget.files();
-        memory = overridesMemoryBytes(machine) ? ownMemory(machine.memoryBytes()) : budget.memory();
+        OptionalLong ownBytes = tuning.ownMemoryBytes();
+        memory = ownBytes.isPresent() ? ownMemory(ownBytes.getAsLong()) : budget.memory();
         shared = memory.acquire();
         filter = keep(new BloomFilter(10));
     }
@@ -66,22 +66,6 @@ final class NativeSettings implements AutoCloseable {
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinTopLevelIndexAndFilter(true)
                 .setBlockSize(blockBytes(family));
-    }
-
-    private static boolean overridesMemoryBytes(RocksStateMachine<?, ?, ?, ?> machine) {
-        try {
-            for (Class<?> type = machine.getClass(); type != RocksStateMachine.class; type = type.getSuperclass()) {
-                if (Stream.of(type.getDeclaredMethods())
-                        .anyMatch(
-                                method -> method.getName().equals("memoryBytes") && method.getParameterCount() == 0)) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (NoClassDefFoundError e) {
-            // Some other method names a class that is missing. The inherited method returns 128 MiB.
-            return machine.memoryBytes() != 128 * MIB;
-        }
     }
 
     private static SharedMemory ownMemory(long bytes) {
@@ -142,7 +126,7 @@ final class NativeSettings implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)
                 .setKeepLogFileNum(2);
-        TuningCheck.tuneDatabase(machine, options, directory);
+        TuningCheck.tuneDatabase(tuning, options, directory);
         share(options);
         return options.setCreateIfMissing(isNew)
                 .setCreateMissingColumnFamilies(true)
@@ -166,7 +150,7 @@ final class NativeSettings implements AutoCloseable {
     }
 
     /** Returns a column family. The application tunes only those that it names. */
-    ColumnFamilyDescriptor family(String name, @Nullable Table<?, ?> table) {
+    ColumnFamilyDescriptor family(String name) {
         TuningCheck.TableOptions options;
         try (ColumnFamilyOptions hinted = withInsertHints()) {
             options = keep(new TuningCheck.TableOptions(hinted));
@@ -184,8 +168,9 @@ final class NativeSettings implements AutoCloseable {
                 .setMaxCompactionBytes(11 * 32 * MIB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(blocks(name));
-        if (table != null) {
-            TuningCheck.tuneTable(machine, table, options);
+        String table = ColumnFamilies.tableOf(name);
+        if (tuning.tables().contains(table)) {
+            TuningCheck.tuneTable(tuning, table, options);
             plainTables.note(table, options);
         }
         // Scans merge stored rows with pending writes, in this order.
@@ -195,7 +180,7 @@ final class NativeSettings implements AutoCloseable {
 
     /** Each change of a timer reads one small row by its name, and must unpack the whole block if that is not cached. */
     private static long blockBytes(String family) {
-        return family.equals(ReservedFamilies.TIMER_NAMES) ? 2 << 10 : 8 << 10;
+        return family.equals(ColumnFamilies.TIMER_NAMES) ? 2 << 10 : 8 << 10;
     }
 
     /** Rows arrive sorted, so the memtable should search from the previous one. This option has no setter. */

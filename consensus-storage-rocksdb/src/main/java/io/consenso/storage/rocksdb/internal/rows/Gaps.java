@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.rows;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Ranges of keys that do not overlap, and that a read need not search in RocksDB. Not thread-safe. */
-final class Gaps {
+public final class Gaps {
     /** The sequence number of a reader that sees all writes. */
-    static final long LATEST = Long.MAX_VALUE;
+    public static final long LATEST = Long.MAX_VALUE;
 
     private static final int OVERHEAD_BYTES = 128;
 
@@ -23,7 +23,7 @@ final class Gaps {
     private long heapBytes;
 
     /** @param since the sequence number of RocksDB from which on the keys have no rows */
-    record Gap(KeyRange keys, long since) {
+    public record Gap(KeyRange keys, long since) {
         long heapBytes() {
             byte[] upper = keys.upper;
             return (long) OVERHEAD_BYTES + keys.lower.length + (upper == null ? 0 : upper.length);
@@ -31,24 +31,22 @@ final class Gaps {
     }
 
     /** Returns the gaps in the order of their keys. */
-    Collection<Gap> all() {
+    public Collection<Gap> all() {
         return byLower.values();
     }
 
-    long heapBytes() {
+    public long heapBytes() {
         return heapBytes;
     }
 
     /** Returns the gap that has this key. */
-    @Nullable
-    Gap find(byte[] key) {
+    public @Nullable Gap find(byte[] key) {
         Map.Entry<byte[], Gap> floor = byLower.floorEntry(key);
         return floor != null && floor.getValue().keys().contains(key) ? floor.getValue() : null;
     }
 
     /** Returns the gap that a reader of this range with this sequence number meets first. */
-    @Nullable
-    KeyRange next(KeyRange range, long sequence) {
+    public @Nullable KeyRange next(KeyRange range, long sequence) {
         if (byLower.isEmpty() || range.isEmpty()) {
             return null;
         }
@@ -69,7 +67,7 @@ final class Gaps {
      *
      * @param readers the sequence numbers of the open snapshots
      */
-    void add(KeyRange range, long since, Collection<Long> readers) {
+    public void add(KeyRange range, long since, Collection<Long> readers) {
         if (range.isEmpty()) {
             return;
         }
@@ -117,7 +115,7 @@ final class Gaps {
     }
 
     /** Takes a key out of its gap, and returns what remains of that. */
-    List<Gap> split(byte[] key) {
+    public List<Gap> split(byte[] key) {
         Gap gap = find(key);
         if (gap == null) {
             return List.of();
@@ -135,11 +133,11 @@ final class Gaps {
     }
 
     /** Returns whether a gap has not changed since it was returned. */
-    boolean has(Gap gap) {
+    public boolean has(Gap gap) {
         return gap.equals(byLower.get(gap.keys().lower));
     }
 
-    void remove(Gap gap) {
+    public void remove(Gap gap) {
         if (byLower.remove(gap.keys().lower, gap)) {
             heapBytes -= gap.heapBytes();
         }
@@ -151,7 +149,7 @@ final class Gaps {
     }
 
     /** Forgets the older half of the gaps if they take more of the heap than this. */
-    void trim(long bytesMax) {
+    public void trim(long bytesMax) {
         if (heapBytes > bytesMax) {
             all().stream()
                     .sorted(Comparator.comparingLong(Gap::since))

@@ -1,17 +1,17 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.rows;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Builds a record, such as one of a migration. A number is a varint, and bytes follow their length. Static methods read it. */
-final class Fields {
+public final class Fields {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     /** Adds a number that is not negative. */
-    Fields number(long number) {
+    public Fields number(long number) {
         long rest = number;
         for (; rest >= 0x80; rest >>>= 7) {
             out.write((int) rest | 0x80);
@@ -20,29 +20,29 @@ final class Fields {
         return this;
     }
 
-    Fields bytes(byte[] bytes) {
+    public Fields bytes(byte[] bytes) {
         return number(bytes.length).raw(bytes);
     }
 
-    Fields text(String text) {
+    public Fields text(String text) {
         return bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Adds bytes without their length. */
-    Fields raw(byte[] bytes) {
+    public Fields raw(byte[] bytes) {
         out.writeBytes(bytes);
         return this;
     }
 
-    int size() {
+    public int size() {
         return out.size();
     }
 
-    byte[] toArray() {
+    public byte[] toArray() {
         return out.toByteArray();
     }
 
-    static long readNumber(ByteBuffer in) {
+    public static long readNumber(ByteBuffer in) {
         long number = 0;
         for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
             if (!in.hasRemaining()) {
@@ -57,7 +57,7 @@ final class Fields {
         throw new IllegalArgumentException("a number in a record of a migration is too long");
     }
 
-    static int readInt(ByteBuffer in) {
+    public static int readInt(ByteBuffer in) {
         long number = readNumber(in);
         if (number > Integer.MAX_VALUE) {
             throw new IllegalArgumentException("a number in a record of a migration is too large");
@@ -65,7 +65,7 @@ final class Fields {
         return (int) number;
     }
 
-    static byte[] readBytes(ByteBuffer in) {
+    public static byte[] readBytes(ByteBuffer in) {
         long length = readNumber(in);
         if (length > in.remaining()) {
             throw new IllegalArgumentException("a record of a migration ends within a field");
@@ -75,16 +75,7 @@ final class Fields {
         return bytes;
     }
 
-    static String readText(ByteBuffer in) {
+    public static String readText(ByteBuffer in) {
         return new String(readBytes(in), StandardCharsets.UTF_8);
-    }
-
-    /** Reads the name of a table or of an index. */
-    static String readTableName(ByteBuffer in) {
-        String name = readText(in);
-        if (!Table.isName(name) && !TableIndex.isFamily(name)) {
-            throw new IllegalArgumentException("a record of a migration has an invalid name of a table");
-        }
-        return name;
     }
 }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
@@ -11,11 +11,11 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Reads metrics from the properties that RocksDB always keeps. Its optional statistics would slow each write down. */
-final class DatabaseMetrics {
+public final class DatabaseMetrics {
     static final String MEMTABLES = "rocksdb.cur-size-all-mem-tables";
 
     /** The metrics of a state machine whose database is closed, or is being replaced. */
-    static final MetricSource CLOSED = metric -> Double.NaN;
+    public static final MetricSource CLOSED = metric -> Double.NaN;
 
     private DatabaseMetrics() {}
 

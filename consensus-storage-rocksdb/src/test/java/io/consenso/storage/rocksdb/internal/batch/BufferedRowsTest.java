@@ -1,9 +1,10 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

@@ -1,10 +1,14 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
+import io.consenso.storage.rocksdb.internal.rows.Fields;
+import io.consenso.storage.rocksdb.internal.rows.Gaps;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,9 +45,9 @@ import org.rocksdb.WriteOptions;
  * The open RocksDB of a state machine. A native call on a closed object crashes the JVM. So each call holds a read lock,
  * and {@link #close} takes the write lock. After the first error of RocksDB, every call throws {@link IOError}.
  */
-final class StateDatabase {
+public final class StateDatabase {
     /** The column family that every database has. It keeps the version of the group, and where tables have moved. */
-    static final String OWN_FAMILY = "default";
+    public static final String OWN_FAMILY = "default";
 
     /** The key of the last write before a capture. Its value is its own sequence number, followed by the gaps. */
     private static final byte[] LAST_WRITE = {'n'};
@@ -76,11 +80,11 @@ final class StateDatabase {
         T run() throws RocksDBException, IOException;
     }
 
-    private StateDatabase(Path directory, Map<String, Table<?, ?>> tables, NativeSettings options)
+    private StateDatabase(Path directory, Set<String> tables, NativeSettings options)
             throws RocksDBException, IOException {
         this.directory = directory;
         this.options = options;
-        named = tables.keySet();
+        named = tables;
         latest = options.keep(new ReadOptions());
         writes = options.keep(new WriteOptions()).setDisableWAL(true);
         boolean isNew = isEmpty(directory);
@@ -94,16 +98,15 @@ final class StateDatabase {
         }
         List<String> stored = all.stream().map(ColumnFamilies::tableOf).toList();
         named.stream().filter(name -> !stored.contains(name)).forEach(all::add);
-        List<ColumnFamilyDescriptor> descriptors = all.stream()
-                .map(name -> options.family(name, tables.get(ColumnFamilies.tableOf(name))))
-                .toList();
+        List<ColumnFamilyDescriptor> descriptors =
+                all.stream().map(options::family).toList();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         db = RocksDB.open(options.database(isNew), NativePath.of(directory), descriptors, handles);
         Iterator<ColumnFamilyHandle> handle = handles.iterator();
         Map<String, ColumnFamilyHandle> opened = new HashMap<>();
         all.forEach(name -> opened.put(name, handle.next()));
         try {
-            families = new ColumnFamilies(db, options, writes, tables, opened);
+            families = new ColumnFamilies(db, options, writes, opened);
         } catch (Throwable t) {
             db.close();
             throw t;
@@ -111,12 +114,11 @@ final class StateDatabase {
         ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
     }
 
-    static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
-            throws IOException {
+    public static StateDatabase open(Path directory, Tuning tuning) throws IOException {
         NativeLibrary.require(directory);
-        var options = new NativeSettings(machine, directory);
+        var options = new NativeSettings(tuning, directory);
         try {
-            return new StateDatabase(directory, tables, options);
+            return new StateDatabase(directory, tuning.tables(), options);
         } catch (RocksDBException e) {
             options.close();
             throw new IOException("RocksDB cannot open " + directory + ": " + e.getMessage(), e);
@@ -133,13 +135,13 @@ final class StateDatabase {
     }
 
     /** Returns the name of a table's column family. Which others exist depends on the past of this replica. */
-    String familyOf(Table<?, ?> table) {
+    public String familyOf(String table) {
         requireNamed(table);
-        return table.name();
+        return table;
     }
 
-    void requireNamed(Table<?, ?> table) {
-        if (!named.contains(table.name())) {
+    public void requireNamed(String table) {
+        if (!named.contains(table)) {
             throw new IllegalArgumentException("the table " + table + " was not passed to the constructor");
         }
     }
@@ -148,7 +150,7 @@ final class StateDatabase {
      * Continues with the gaps of the capture that was opened. Call it before any write. Returns false if the capture has
      * not noted its last write, or a build has written since that knows neither gaps nor indexes.
      */
-    boolean resume() {
+    public boolean resume() {
         return call(() -> {
             byte[] note = db.get(LAST_WRITE);
             ByteBuffer in = note == null ? null : ByteBuffer.wrap(note);
@@ -161,11 +163,11 @@ final class StateDatabase {
     }
 
     /** Returns the sorted names of the shadows and tables of a snapshot, also of those that this build does not name. */
-    List<String> familyNames(ReadOptions snapshot) {
+    public List<String> familyNames(ReadOptions snapshot) {
         return call(() -> families.names(snapshot));
     }
 
-    long estimateRows(String family) {
+    public long estimateRows(String family) {
         return call(() -> {
             ColumnFamilyHandle handle = families.find(null, family);
             return handle == null ? 0L : RowEstimate.of(db, handle);
@@ -173,7 +175,7 @@ final class StateDatabase {
     }
 
     /** See {@link ColumnFamilies#replace}. No write may be waiting. */
-    void replaceTables(List<String> replaced, List<String> removed) {
+    public void replaceTables(List<String> replaced, List<String> removed) {
         call(() -> {
             families.replace(replaced, removed);
             return true;
@@ -181,7 +183,7 @@ final class StateDatabase {
     }
 
     /** Reads a key of a snapshot, or the latest value if that is null. */
-    byte @Nullable [] get(@Nullable ReadOptions snapshot, String family, byte[] key) {
+    public byte @Nullable [] get(@Nullable ReadOptions snapshot, String family, byte[] key) {
         return call(() -> {
                     ColumnFamilyHandle handle = families.find(snapshot, family);
                     return Optional.ofNullable(
@@ -191,12 +193,12 @@ final class StateDatabase {
     }
 
     /** Returns whether the options of the table allow this {@link #read}. */
-    boolean canScan(String family, KeyRange range) {
+    public boolean canScan(String family, KeyRange range) {
         return options.plainTables().canScan(family, range);
     }
 
     /** Adds the first rows of a range to the target, at least one if there is any. Returns whether more may follow. */
-    boolean read(
+    public boolean read(
             @Nullable ReadOptions snapshot,
             String family,
             KeyRange range,
@@ -219,7 +221,7 @@ final class StateDatabase {
      * Returns the latest rows from a key on, until their values have this size; none if the database is closed. Any thread,
      * but only for a family that is never dropped.
      */
-    List<Map.Entry<byte[], byte[]>> readUncached(String family, byte[] from, int bytes) {
+    public List<Map.Entry<byte[], byte[]>> readUncached(String family, byte[] from, int bytes) {
         lifecycle.readLock().lock();
         try {
             ColumnFamilyHandle handle = isClosed ? null : families.find(null, family);
@@ -230,12 +232,12 @@ final class StateDatabase {
     }
 
     /** Returns how many bytes of writes may wait in the heap. */
-    long bufferBytes() {
+    public long bufferBytes() {
         return options.bufferBytes();
     }
 
     /** Writes rows to a column family, and creates it if it is missing. */
-    void write(String family, List<Row> rows) {
+    public void write(String family, List<Row> rows) {
         call(() -> {
             ColumnFamilyHandle handle = families.findOrCreate(family);
             int id = handle.getID();
@@ -259,12 +261,12 @@ final class StateDatabase {
     }
 
     /** Throws if the options of the table allow no {@link #deleteRange}. */
-    void requireRangeDeletion(String family) {
+    public void requireRangeDeletion(String family) {
         options.plainTables().requireRangeDeletion(family);
     }
 
     /** Deletes the rows of a range, in a time that does not depend on their number. No write to it may be waiting. */
-    void deleteRange(String family, KeyRange range) {
+    public void deleteRange(String family, KeyRange range) {
         call(() -> {
             ColumnFamilyHandle handle = families.find(null, family);
             if (handle == null) {
@@ -291,7 +293,7 @@ final class StateDatabase {
     }
 
     /** Returns options that read the current state until they are passed to {@link #release}. */
-    ReadOptions takeSnapshot() {
+    public ReadOptions takeSnapshot() {
         return call(() -> {
             Snapshot snapshot = Objects.requireNonNull(db.getSnapshot(), "these options of RocksDB allow no snapshots");
             ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
@@ -302,7 +304,7 @@ final class StateDatabase {
     }
 
     /** Does nothing the second time, but two threads must not release the same snapshot at once. */
-    void release(ReadOptions reads) {
+    public void release(ReadOptions reads) {
         lifecycle.readLock().lock();
         try {
             if (snapshots.containsKey(reads)) {
@@ -317,7 +319,7 @@ final class StateDatabase {
     }
 
     /** Flushes in the background, if much was written since the last capture. Returns whether it does. */
-    boolean beginFlush() {
+    public boolean beginFlush() {
         return uncapturedBytes >= QUICK_FLUSH_BYTES
                 && call(() -> {
                     if (families.shared().beginFlush(families.handles())) {
@@ -335,7 +337,7 @@ final class StateDatabase {
     }
 
     /** @param mustResume whether {@link #resume} must succeed on the capture, even if there are no gaps */
-    void capture(Path target, boolean mustResume) {
+    public void capture(Path target, boolean mustResume) {
         call(() -> {
             checkBackground();
             byte[] gaps = ranges.encodeGaps(families.handles());
@@ -367,16 +369,16 @@ final class StateDatabase {
         }
     }
 
-    MetricSource metrics() {
+    public MetricSource metrics() {
         return families.shared();
     }
 
-    Optional<IOException> failure() {
+    public Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
 
     /** Throws if any call has failed, because the application may have caught that error. */
-    void requireIntact() {
+    public void requireIntact() {
         IOException first = failure;
         if (first != null) {
             throw new IOError(first);
@@ -384,7 +386,7 @@ final class StateDatabase {
     }
 
     /** Closes without a flush. Errors do not matter, because the directory is deleted next. */
-    void close() {
+    public void close() {
         lifecycle.writeLock().lock();
         try {
             if (!isClosed) {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import io.consenso.storage.rocksdb.internal.file.NativePath;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
@@ -20,7 +20,7 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
 /** Verifies the checksums that RocksDB has written into its table files and its manifest. Needs no open database. */
-final class OwnChecksums {
+public final class OwnChecksums {
     /** A manifest consists of such blocks. No record crosses the end of one. */
     private static final int BLOCK_BYTES = 32 << 10;
 
@@ -35,7 +35,7 @@ final class OwnChecksums {
     private OwnChecksums() {}
 
     /** Returns false if the file is damaged. Files of other kinds count as intact. */
-    static boolean match(String name, Path file) throws IOException {
+    public static boolean match(String name, Path file) throws IOException {
         if (name.endsWith(".sst")) {
             return matchInTable(file);
         }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,14 +25,16 @@ import org.rocksdb.WriteOptions;
  * t@2} and so on. RocksDB cannot rename a family, so a row in the default family says which one has become the table.
  * A snapshot keeps the families that it began with, also after they were dropped.
  */
-final class ColumnFamilies {
+public final class ColumnFamilies {
     /** The family with the progress of a migration. It counts as a shadow. */
-    static final String WORK = "@";
+    public static final String WORK = "@";
+
+    /** The family that finds a timer by its name. */
+    public static final String TIMER_NAMES = "$timer-names";
 
     private final RocksDB db;
     private final NativeSettings options;
     private final WriteOptions writes;
-    private final Map<String, Table<?, ?>> tables;
     private final Map<ReadOptions, Map<String, Family>> pinned = new ConcurrentHashMap<>();
     private final SharedDatabase shared;
     private volatile Map<String, Family> current;
@@ -60,17 +62,11 @@ final class ColumnFamilies {
     }
 
     /** @param opened by their names in RocksDB */
-    ColumnFamilies(
-            RocksDB db,
-            NativeSettings options,
-            WriteOptions writes,
-            Map<String, Table<?, ?>> tables,
-            Map<String, ColumnFamilyHandle> opened)
+    ColumnFamilies(RocksDB db, NativeSettings options, WriteOptions writes, Map<String, ColumnFamilyHandle> opened)
             throws RocksDBException {
         this.db = db;
         this.options = options;
         this.writes = writes;
-        this.tables = tables;
         Map<String, Family> found = new HashMap<>();
         for (Map.Entry<String, ColumnFamilyHandle> family : opened.entrySet()) {
             String stored = family.getKey();
@@ -87,11 +83,15 @@ final class ColumnFamilies {
         return shared;
     }
 
-    static String shadowOf(String table) {
+    public static boolean isTable(String name) {
+        return name.matches("[A-Za-z0-9._-]{1,64}") && !name.equals(StateDatabase.OWN_FAMILY);
+    }
+
+    public static String shadowOf(String table) {
         return WORK + table;
     }
 
-    static boolean isShadow(String name) {
+    public static boolean isShadow(String name) {
         return name.startsWith(WORK);
     }
 
@@ -111,7 +111,7 @@ final class ColumnFamilies {
     /** Returns the sorted names of the tables and shadows of a snapshot. */
     List<String> names(ReadOptions snapshot) {
         return of(snapshot).keySet().stream()
-                .filter(name -> Table.isName(name) || isShadow(name))
+                .filter(name -> isTable(name) || isShadow(name))
                 .sorted()
                 .toList();
     }
@@ -129,7 +129,7 @@ final class ColumnFamilies {
         if (family == null) {
             String table = isShadow(name) ? name.substring(WORK.length()) : name;
             String stored = isShadow(name) ? unusedName(table) : name;
-            family = new Family(stored, db.createColumnFamily(options.family(stored, tables.get(table))));
+            family = new Family(stored, db.createColumnFamily(options.family(stored)));
             Map<String, Family> more = new HashMap<>(current);
             more.put(name, family);
             current = Map.copyOf(more);

@@ -1,7 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -1,7 +1,11 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.batch;
 
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.Gaps;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -21,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>RocksDB's own indexed batch rebuilds its whole index at each rollback, so an entry with many rejected commands would
  * take quadratic time. Its iterators also must not be used across a write.
  */
-final class IndexedBatch {
-    /** What a write takes in the heap besides its key and its value. */
-    static final int WRITE_OVERHEAD_BYTES = 128;
-
+public final class IndexedBatch {
     private static final byte[] DELETION = new byte[0];
     private static final int SMALL_BUFFER_DIVISOR = 16;
 
@@ -40,26 +41,26 @@ final class IndexedBatch {
     private long unsavedBytes;
     private boolean expectsMigration;
 
-    IndexedBatch(StateDatabase database) {
+    public IndexedBatch(StateDatabase database) {
         this.database = database;
     }
 
     /** Keeps the buffer small, because commands wait while the first part of a migration writes it. */
-    void setExpectsMigration(boolean expects) {
+    public void setExpectsMigration(boolean expects) {
         expectsMigration = expects;
     }
 
-    static boolean isDeletion(byte[] value) {
+    public static boolean isDeletion(byte[] value) {
         return value == DELETION;
     }
 
     /** Returns the rows of a range with all writes, also later ones. The stream is valid until the next save point. */
-    Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range) {
+    public Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range) {
         return scan(family, range, () -> {});
     }
 
     /** @param requireValid throws if the stream may no longer be used */
-    Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range, Runnable requireValid) {
+    public Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range, Runnable requireValid) {
         write(family);
         Scan.Source stored = new Scan.Source() {
             @Override
@@ -105,7 +106,7 @@ final class IndexedBatch {
     }
 
     /** Returns the ranges that were deleted after the save point. The {@link #unsaved} writes in them still count. */
-    List<KeyRange> deletedRanges(String family) {
+    public List<KeyRange> deletedRanges(String family) {
         Gaps ranges = deleted.get(family);
         return ranges == null
                 ? List.of()
@@ -113,15 +114,15 @@ final class IndexedBatch {
     }
 
     /** Returns the writes after the save point. See {@link #isDeletion}. */
-    NavigableMap<byte[], byte[]> unsaved(String family) {
+    public NavigableMap<byte[], byte[]> unsaved(String family) {
         return unsaved.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
-    boolean hasUnsaved(String family) {
+    public boolean hasUnsaved(String family) {
         return written.contains(family) || deleted.containsKey(family);
     }
 
-    byte @Nullable [] get(String family, byte[] key) {
+    public byte @Nullable [] get(String family, byte[] key) {
         byte[] value = unsaved(family).get(key);
         if (value != null) {
             return isDeletion(value) ? null : value;
@@ -130,20 +131,20 @@ final class IndexedBatch {
     }
 
     /** Returns the value at the save point. */
-    byte @Nullable [] getSaved(String family, byte[] key) {
+    public byte @Nullable [] getSaved(String family, byte[] key) {
         BufferedRows buffered = saved.get(family);
         Row row = buffered == null ? null : buffered.find(key);
         return row == null ? database.get(null, family, key) : row.value;
     }
 
     /** Adds a write. Without a value, it deletes the key. */
-    void put(String family, byte[] key, byte @Nullable [] value) {
+    public void put(String family, byte[] key, byte @Nullable [] value) {
         putUncounted(family, key, value);
-        unsavedBytes += size(key, value);
+        unsavedBytes += Row.size(key, value);
     }
 
     /** Adds a write that may differ between replicas, and so must not count towards the limit of a command. */
-    void putUncounted(String family, byte[] key, byte @Nullable [] value) {
+    public void putUncounted(String family, byte[] key, byte @Nullable [] value) {
         NavigableMap<byte[], byte[]> rows = unsaved(family);
         if (rows.isEmpty() && !written.contains(family)) {
             written.add(family);
@@ -152,29 +153,25 @@ final class IndexedBatch {
     }
 
     /** Deletes the keys of a range, in a time that does not depend on their number. */
-    void deleteRange(String family, KeyRange range) {
+    public void deleteRange(String family, KeyRange range) {
         if (!range.isEmpty()) {
             range.partOf(unsaved(family)).clear();
             deleteSaved(family, range);
-            unsavedBytes += size(range.lower, range.upper);
+            unsavedBytes += Row.size(range.lower, range.upper);
         }
     }
 
     /** Deletes the keys of a range that were written before the save point. Uncounted, like {@link #putUncounted}. */
-    void deleteSaved(String family, KeyRange range) {
+    public void deleteSaved(String family, KeyRange range) {
         deleted.computeIfAbsent(family, name -> new Gaps()).add(range, 0, List.of());
     }
 
-    static long size(byte[] key, byte @Nullable [] value) {
-        return (long) WRITE_OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
-    }
-
-    long unsavedBytes() {
+    public long unsavedBytes() {
         return unsavedBytes;
     }
 
     /** Sets the save point. Writes a full buffer at once, which no view can notice: views are taken between entries. */
-    void save() {
+    public void save() {
         if (!deleted.isEmpty()) {
             deleted.keySet().forEach(this::saveDeletedRanges);
         }
@@ -201,7 +198,7 @@ final class IndexedBatch {
     }
 
     /** Undoes the writes after the save point. */
-    void rollBack() {
+    public void rollBack() {
         while (!written.isEmpty()) {
             unsaved(written.remove(written.size() - 1)).clear();
         }
@@ -212,13 +209,13 @@ final class IndexedBatch {
     }
 
     /** Forgets the saved writes to a column family. */
-    void discard(String family) {
+    public void discard(String family) {
         BufferedRows buffered = saved.remove(family);
         savedBytes -= buffered == null ? 0 : buffered.heapBytes();
     }
 
     /** Passes the saved writes to RocksDB. */
-    void write() {
+    public void write() {
         database.requireIntact();
         List.copyOf(saved.keySet()).forEach(this::write);
     }

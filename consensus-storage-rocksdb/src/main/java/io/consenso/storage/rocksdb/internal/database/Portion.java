@@ -1,7 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +65,7 @@ record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
         long bytes = 0;
         for (start.run(); iterator.isValid(); step.run()) {
             Map.Entry<byte[], byte[]> row = Map.entry(iterator.key(), iterator.value());
-            bytes += IndexedBatch.size(row.getKey(), row.getValue());
+            bytes += Row.size(row.getKey(), row.getValue());
             rows.add(row);
             if (rows.size() == rowsMax || bytes >= BYTES) {
                 return new Portion(rows, End.OF_PORTION);

@@ -1,7 +1,10 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
+import io.consenso.storage.rocksdb.internal.rows.Fields;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;

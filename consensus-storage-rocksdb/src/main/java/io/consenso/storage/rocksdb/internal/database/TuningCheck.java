@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import io.consenso.ForeignText;
 import io.consenso.storage.rocksdb.internal.file.Logging;
@@ -59,23 +59,22 @@ final class TuningCheck {
         }
     }
 
-    private TuningCheck(RocksStateMachine<?, ?, ?, ?> machine, String method) {
-        this.method = method + " of " + machine.getClass().getName();
+    private TuningCheck(Tuning tuning, String method) {
+        this.method = method + " of " + tuning.owner();
         // While snapshots are streams, no database is captured or opened again.
-        hasOnlyDirectories = machine.directoriesFrom() <= 1;
+        hasOnlyDirectories = tuning.directoriesFrom() <= 1;
     }
 
     /** Lets the state machine change the options. Throws {@link IllegalArgumentException} if they cannot work. */
-    static void tuneDatabase(RocksStateMachine<?, ?, ?, ?> machine, DBOptions options, Path directory)
-            throws IOException {
-        machine.tuneDatabase(options);
-        new TuningCheck(machine, "tuneDatabase").check(options, directory);
+    static void tuneDatabase(Tuning tuning, DBOptions options, Path directory) throws IOException {
+        tuning.tuneDatabase(options);
+        new TuningCheck(tuning, "tuneDatabase").check(options, directory);
     }
 
     /** Does the same for a table. */
-    static void tuneTable(RocksStateMachine<?, ?, ?, ?> machine, Table<?, ?> table, TableOptions options) {
-        machine.tuneTable(table, options);
-        new TuningCheck(machine, "tuneTable(" + table.name() + ")").check(options);
+    static void tuneTable(Tuning tuning, String table, TableOptions options) {
+        tuning.tuneTable(table, options);
+        new TuningCheck(tuning, "tuneTable(" + table + ")").check(options);
     }
 
     private void check(DBOptions options, Path directory) throws IOException {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,10 +15,10 @@ import org.rocksdb.RocksDBException;
  * Makes a checkpoint of a database. RocksDB's own {@code Checkpoint} syncs each file that it writes, and waits for
  * compactions if there are many new tables. Commands would wait for both.
  */
-final class LiveFiles {
+public final class LiveFiles {
     private LiveFiles() {}
 
-    static boolean isImmutable(String name) {
+    public static boolean isImmutable(String name) {
         return name.endsWith(".sst") || name.endsWith(".blob");
     }
 

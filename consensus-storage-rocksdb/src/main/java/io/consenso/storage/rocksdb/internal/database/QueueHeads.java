@@ -1,7 +1,10 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.database;
 
+import io.consenso.storage.rocksdb.internal.rows.Gaps;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +49,7 @@ final class QueueHeads {
         }
         for (Map.Entry<byte[], byte[]> row : first.rows()) {
             if (rows.put(row.getKey(), row.getValue()) == null) {
-                rowBytes += IndexedBatch.size(row.getKey(), row.getValue());
+                rowBytes += Row.size(row.getKey(), row.getValue());
             }
         }
         windows.add(range.before(first.rest(range)), 0, List.of());
@@ -70,7 +73,7 @@ final class QueueHeads {
 
     private void remove(byte[] key) {
         byte[] value = rows.remove(key);
-        rowBytes -= value == null ? 0 : IndexedBatch.size(key, value);
+        rowBytes -= value == null ? 0 : Row.size(key, value);
     }
 
     void clear() {

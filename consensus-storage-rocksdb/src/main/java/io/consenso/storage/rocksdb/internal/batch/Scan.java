@@ -1,7 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.batch;
 
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the rows of a range in portions, and merges them with writes that are not in RocksDB yet. It holds no native
  * iterator between two portions, so it need not be closed.
  */
-final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
+public final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
     private static final int FIRST_ROWS = 8;
     private static final int ROWS_MAX = 2048;
 
@@ -29,7 +31,7 @@ final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
     private int rows = FIRST_ROWS;
 
     /** Stored rows that do not change during the scan. */
-    interface Source {
+    public interface Source {
         /** Throws if the scan may no longer be used. */
         void requireValid();
 
@@ -48,7 +50,8 @@ final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
         remaining = range;
     }
 
-    static Stream<Map.Entry<byte[], byte[]>> of(Source source, NavigableMap<byte[], byte[]> pending, KeyRange range) {
+    public static Stream<Map.Entry<byte[], byte[]>> of(
+            Source source, NavigableMap<byte[], byte[]> pending, KeyRange range) {
         source.requireValid();
         return StreamSupport.stream(new Scan(source, pending, range), false);
     }
