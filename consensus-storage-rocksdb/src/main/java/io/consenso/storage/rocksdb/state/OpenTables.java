@@ -5,6 +5,10 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.Effects;
 import io.consenso.MigratingState;
+import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -171,20 +175,25 @@ final class OpenTables {
         } finally {
             loader.end();
         }
-        KeyMarks.tablesOf(ofStream, declared, plan.steps())
-                .forEach(table -> new KeyMarks(database, batch).adopt(table, ofStream));
+        familyNames().stream().filter(ColumnFamilies::isTable).forEach(new KeyMarks(database, batch)::forget);
+        batch.save();
+        requireKeys(ofStream);
         migration = RunningMigration.load(database, batch);
         storeVersion(ofStream);
         batch.write();
     }
 
-    private void deleteAllRows() {
-        SnapshotView before = view(0, (query, view) -> query);
+    private List<String> familyNames() {
+        SnapshotView view = view(0, (query, ignored) -> query);
         try {
-            before.familyNames().forEach(table -> batch.deleteRange(table, KeyRange.ALL));
+            return view.familyNames();
         } finally {
-            before.release();
+            view.release();
         }
+    }
+
+    private void deleteAllRows() {
+        familyNames().forEach(table -> batch.deleteRange(table, KeyRange.ALL));
         new IndexMarks(batch).revokeAll();
         batch.save();
     }
