@@ -122,7 +122,8 @@ public interface Engine<M> {
 
     /**
      * Reports that this replica has taken a snapshot, which is durable. The engine may now compact the log up to
-     * {@code compactTo} at most. It does so with {@link Ready#persist()}.
+     * {@code compactTo} at most. It does so with {@link Ready#persist()}. The same snapshot may be reported again,
+     * also after a newer one, and {@code compactTo} may lie before the log or after the snapshot.
      */
     void snapshotTaken(SnapshotMeta meta, long compactTo);
 

@@ -30,6 +30,20 @@ final class RuntimeLimitMutants {
                         "",
                         "ReplicaSnapshotTest#aReplicaThatRestoresForLongNeedsNoSecondSnapshot"),
                 mutant(
+                        "advice-drops-what-a-member-lacks",
+                        "A leader follows the advice to compact only for entries that no member lacks.",
+                        "Compaction",
+                        "engine.snapshotTaken(meta, Math.min(index, unneeded(engine)))",
+                        "engine.snapshotTaken(meta, index)",
+                        "EarlyCompactionTest#aLeaderKeepsWhatAnAbsentMemberLacks"),
+                mutant(
+                        "long-log-dropped-before-the-answer",
+                        "A follower keeps a long log until the leader says that no member lacks it.",
+                        "Compaction",
+                        "mayAsk ? 0 : engine.replicatedIndex()",
+                        "engine.replicatedIndex()",
+                        "TrailingLogTest#aMemberGetsALongLogFromTheNextLeader"),
+                mutant(
                         "pieces-requested-again-too-early",
                         "A piece of a snapshot is not requested again while it is in transit.",
                         "FetchWindow",

@@ -31,13 +31,11 @@ import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.LogNeed;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.MalformedFrameException;
-import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -111,7 +109,7 @@ public final class CurrentEngine<M> implements Duty {
         damage = new StoredDamage(context, setup, log, snapshots.store());
         founders = log.stored().founders();
         founding = formation.founding();
-        compaction = new Compaction(frames::send);
+        compaction = new Compaction(context, log.tail(), snapshots, apply, frames::send, () -> handedToApply);
         isBackup = log.stored().isRestored();
         Optional<Membership> members =
                 restored.map(SnapshotMeta::membership).or(() -> founders).or(() -> founding);
@@ -252,24 +250,14 @@ public final class CurrentEngine<M> implements Duty {
      * Snapshot lane.
      */
     public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
-        long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
-        long stateBytes =
-                snapshots.store().latest().map(SnapshotStore.Stored::length).orElse(0L);
-        long bytesMax = context.hasDefaultTrailing()
-                ? kept.large()
-                        .bytesMax(
-                                stateBytes, () -> context.storage().stateDisk().availableBytes())
-                : 0;
-        LongUnaryOperator limit = replicated -> Math.min(compactTo, kept.large().from(bytesMax, replicated));
-        lane.submit(Reason.DUTY, () -> compaction.snapshotTaken(engine, progress, apply.version(), meta, limit));
+        Compaction.Taken taken = compaction.describe(meta, kept);
+        lane.submit(Reason.DUTY, () -> compaction.snapshotTaken(engine, progress, taken));
     }
 
-    /** Follows the advice of the storage as far as {@link EarlyCompaction} allows. Any thread. */
+    /** Follows the advice of the storage as far as {@link Compaction} allows. Any thread. */
     public void compactionAdvised(Storage.CompactionAdvice advice) {
-        if (EarlyCompaction.isAllowed(context)) {
-            lane.submit(
-                    Reason.DUTY,
-                    () -> new EarlyCompaction(engine, log.tail(), snapshots, apply).follow(advice, handedToApply));
+        if (compaction.followsAdvice()) {
+            lane.submit(Reason.DUTY, () -> compaction.follow(engine, advice));
         }
     }
 
@@ -277,7 +265,6 @@ public final class CurrentEngine<M> implements Duty {
         lane.submit(Reason.DUTY, () -> {
             handToApply(meta.index());
             snapshots.transfer().restored();
-            compaction.forget();
             engine.snapshotInstalled(meta);
         });
     }
@@ -338,7 +325,6 @@ public final class CurrentEngine<M> implements Duty {
             restored = repair.snapshot();
             handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
             apply.resume();
-            compaction.forget();
             engine = new IdleEngine<>(progress);
             repair = null;
             beginIfMember();

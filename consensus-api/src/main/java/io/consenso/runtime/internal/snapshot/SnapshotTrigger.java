@@ -137,8 +137,9 @@ public final class SnapshotTrigger {
      * @param trailingFrom the entries after this index always stay
      * @param servedFrom the entries after this index stay if a peer needs them
      * @param large says what else stays if the snapshot turns out to be large
+     * @param isEarly whether the snapshot is an early one
      */
-    public record Kept(long trailingFrom, long servedFrom, TrailingLog large) {}
+    public record Kept(long trailingFrom, long servedFrom, TrailingLog large, boolean isEarly) {}
 
     /** Returns what stays after the snapshot that has just begun. Assumes that recent entries have the same size. */
     public Kept kept() {
@@ -146,7 +147,7 @@ public final class SnapshotTrigger {
         long entryBytes = (appliedBytes - before.bytes()) / Math.max(1, appliedIndex - before.index());
         long trailing = Math.min(options.trailingEntries(), options.trailingBytesMax() / Math.max(1, entryBytes));
         long from = isEarly ? wantedIndex : Math.max(0, appliedIndex - trailing);
-        return new Kept(from, marks.keptFrom().index(), new TrailingLog(options, lengths));
+        return new Kept(from, marks.keptFrom().index(), new TrailingLog(options, lengths), isEarly);
     }
 
     public boolean isInProgress() {

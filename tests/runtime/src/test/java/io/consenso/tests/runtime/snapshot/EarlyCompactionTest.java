@@ -113,6 +113,24 @@ class EarlyCompactionTest extends ReplicaTest {
     }
 
     @Test
+    void aReplicaThatLeadsWhenItsEarlySnapshotEndsKeepsWhatAnAbsentMemberLacks() {
+        PeerId leader = startAdvised(1);
+        PeerId absent = others(leader).get(0);
+        PeerId next = others(leader).get(1);
+        cluster.crash(absent);
+        write(leader, 30);
+        hooks(next).writing = () -> node(next).takes(Duration.ofSeconds(3));
+        advise(next, 55);
+        cluster.await(cluster.transferLeadership(leader, next), SOON);
+        runUntil(() -> cluster.status(next).snapshotIndex() > 0);
+        run(100);
+        restart(absent);
+        assertAllAgree();
+
+        assertThat(hooks(absent).restores).isZero();
+    }
+
+    @Test
     @Tag("long")
     void aPeerThatFetchesKeepsItsSnapshotAndTheLogAfterIt() {
         options.snapshotChunkBytes(16).snapshotBytesPerSecond(200);

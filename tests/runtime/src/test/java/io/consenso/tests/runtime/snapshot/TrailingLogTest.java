@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.runtime.snapshot;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.LOG_NEED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -13,13 +14,17 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.spi.StateDisk;
 import io.consenso.testkit.engine.ForwardingEngine;
+import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
     private long availableBytes = Long.MAX_VALUE;
     private int stateMebibytes = 16;
+    private final Set<PeerId> withDamagedSnapshot = new HashSet<>();
 
     final class Large implements StateMachine {
         private int restores;
@@ -64,6 +70,13 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
     private PeerId start() {
         prepare(3, 1);
         cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+            @Override
+            public Optional<Damage> damage(String group) {
+                return withDamagedSnapshot.contains(node.peer())
+                        ? Optional.of(new Damage("a checksum does not match", true, 0))
+                        : Optional.empty();
+            }
+
             @Override
             public StateDisk stateDisk() {
                 return new StateDisk() {
@@ -201,7 +214,7 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
         cluster.crash(leader);
         cluster.restart(absent);
         runUntil(() -> cluster.replica(absent).isPresent()
-                && cluster.status(absent).appliedIndex() > cluster.status(next).snapshotIndex());
+                && cluster.status(absent).appliedIndex() >= cluster.status(next).snapshotIndex());
 
         assertThat(cluster.machine(absent).restores).isZero();
     }
@@ -217,6 +230,42 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
         run(100);
 
         assertThat(node(follower).storage().log(GROUP).floor().index()).isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void theLogStaysIfTheSnapshotIsDamagedBeforeTheLeaderHasAnswered() {
+        PeerId leader = start();
+        PeerId follower = others(leader).get(0);
+        run(1_000);
+        writeLongLog(leader);
+        simulation.network().filter((from, to, group, frame) -> {
+            if (from.equals(leader) && LOG_NEED.isOf(frame)) {
+                withDamagedSnapshot.add(to);
+            }
+            return Verdict.DELIVER;
+        });
+        checkpoint(follower);
+        run(100);
+
+        assertThat(withDamagedSnapshot).containsExactly(follower);
+        assertThat(node(follower).storage().log(GROUP).floor().index()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void withoutAnAnswerOnlyAQuarterOfTheStateStays() {
+        PeerId leader = start();
+        PeerId follower = others(leader).get(0);
+        dropWhere(LOG_NEED::isOf, leader);
+        writeLongLog(leader);
+        writeLongLog(leader);
+        checkpoint(follower);
+        run(100);
+
+        // The 40 MiB are about half of the entries.
+        assertThat(kept(follower) * 100 / cluster.status(follower).snapshotIndex())
+                .isBetween(50L, 60L);
     }
 
     @Test
