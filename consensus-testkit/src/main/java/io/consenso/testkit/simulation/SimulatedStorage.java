@@ -27,6 +27,7 @@ final class SimulatedStorage implements Storage {
     private final Map<String, SimulatedSnapshots> snapshots = new LinkedHashMap<>();
     private final Optional<String> damage;
     private final KnownDamage known;
+    private Consumer<CompactionAdvice> advised = advice -> {};
     private @Nullable IOException failure;
     private boolean closed;
 
@@ -75,6 +76,11 @@ final class SimulatedStorage implements Storage {
     @Override
     public void onSnapshotNeeded(Consumer<String> listener) {
         known.onSnapshotNeeded(listener);
+    }
+
+    @Override
+    public void onCompactionAdvised(Consumer<CompactionAdvice> listener) {
+        advised = listener;
     }
 
     @Override
@@ -139,6 +145,18 @@ final class SimulatedStorage implements Storage {
             }
             if (outcome.failure != null) {
                 throw outcome.failure;
+            }
+            advise(batches);
+        }
+    }
+
+    private void advise(List<GroupBatch> batches) {
+        RandomAdvice source = process.simulation.advice;
+        if (source != null && process.isAlive()) {
+            for (GroupBatch batch : batches) {
+                if (!disk.isRemoved(batch.group())) {
+                    source.afterWrite(batch.group(), disk.log(batch.group())).ifPresent(advised);
+                }
             }
         }
     }

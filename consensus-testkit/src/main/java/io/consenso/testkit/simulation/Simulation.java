@@ -50,6 +50,10 @@ public final class Simulation implements AutoCloseable {
     private final List<Runnable> checks = new ArrayList<>(0);
     private long checkedAt;
 
+    /** Null if the storages give no advice. */
+    @Nullable
+    RandomAdvice advice;
+
     // The process and the lane of the running code.
     private @Nullable SimulatedProcess process;
     private @Nullable SimulatedLane lane;

@@ -71,25 +71,27 @@ public record Environment(
         }
     }
 
+    /** @param isAdvised whether the advice of the storages shortens the logs, which a chosen trailing log would prevent */
     public static Environment draw(
             RandomGenerator random,
             List<Integer> replicas,
             List<Integer> clients,
             Duration electionTimeout,
             boolean drawsLimits,
-            boolean isActive) {
+            boolean isActive,
+            boolean isAdvised) {
         Environment fast = new Environment(
                 replicas.get(random.nextInt(replicas.size())),
                 links(random),
                 disk(random),
-                options(random),
+                options(random, isAdvised),
                 clients.get(random.nextInt(clients.size())),
                 Duration.ofMillis(50L << random.nextInt(4)),
                 new EngineLimits(electionTimeout, BYTES_MAX),
                 StateSize.SMALL);
         return switch (random.nextInt(8)) {
             case 0, 1 -> drawsLimits ? fast.withSlowLinks(random) : fast;
-            case 2 -> fast.withSlowState(random);
+            case 2 -> fast.withSlowState(random, isAdvised);
             case 3 -> drawsLimits ? fast.withSmallLimits(random) : fast;
             case 4 ->
                 drawsLimits && isActive && fast.replicas() <= 3 && random.nextInt(8) == 0
@@ -168,7 +170,7 @@ public record Environment(
     }
 
     /** Uses a state that takes up to 20 seconds to write or to restore. Both would make snapshots rare. */
-    private Environment withSlowState(RandomGenerator random) {
+    private Environment withSlowState(RandomGenerator random, boolean isAdvised) {
         Duration time = Duration.ofMillis(random.nextLong(20_000));
         StateSize slow = random.nextInt(3) == 0
                 ? new StateSize(0, time, Duration.ZERO, 0)
@@ -177,7 +179,7 @@ public record Environment(
                 replicas,
                 links,
                 disk,
-                options.toBuilder().trailingEntries(0).build(),
+                isAdvised ? options : options.toBuilder().trailingEntries(0).build(),
                 2,
                 Duration.ofMillis(400),
                 limits,
@@ -307,9 +309,9 @@ public record Environment(
         };
     }
 
-    private static ReplicaOptions options(RandomGenerator random) {
+    private static ReplicaOptions options(RandomGenerator random, boolean isAdvised) {
         Duration requestTimeout = Duration.ofMillis(500 + random.nextInt(5_000));
-        return ReplicaOptions.builder()
+        ReplicaOptions.Builder options = ReplicaOptions.builder()
                 .servesClients(true)
                 .haltOnDivergence(true)
                 .requestTimeout(requestTimeout)
@@ -319,9 +321,12 @@ public record Environment(
                                 ? requestTimeout.dividedBy(10)
                                 : requestTimeout.multipliedBy(10))
                 .sessionTtl(random.nextBoolean() ? Duration.ofHours(1) : Duration.ofSeconds(1 + random.nextInt(5)))
-                .snapshotEvery(1L << random.nextInt(9), 1 << 20, Duration.ofHours(1))
-                .trailingEntries(random.nextInt(2) == 0 ? 0 : random.nextInt(100))
-                .snapshotChunkBytes(16 << random.nextInt(9))
+                .snapshotEvery(1L << random.nextInt(9), 1 << 20, Duration.ofHours(1));
+        int trailingEntries = random.nextInt(2) == 0 ? 0 : random.nextInt(100);
+        if (!isAdvised) {
+            options.trailingEntries(trailingEntries);
+        }
+        return options.snapshotChunkBytes(16 << random.nextInt(9))
                 .cacheBytes(1L << random.nextInt(16))
                 .build();
     }

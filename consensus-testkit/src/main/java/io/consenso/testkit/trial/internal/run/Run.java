@@ -12,6 +12,7 @@ import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.history.Operation.Outcome;
+import io.consenso.testkit.simulation.RandomAdvice;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNetwork.Loss;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -83,7 +84,11 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         simulation = new Simulation(seed, trace);
         verdict = new Verdict(simulation);
         machines = plan.machine().draw(simulation.random("machines"));
-        Environment drawn = plan.drawEnvironment(simulation.random("environment"), machines);
+        boolean isAdvised = Math.floorMod(seed, 16) == 7 && !plan.cluster().replacesStorage();
+        if (isAdvised) {
+            RandomAdvice.giveIn(simulation);
+        }
+        Environment drawn = plan.drawEnvironment(simulation.random("environment"), machines, isAdvised);
         FaultOptions options = plan.drawFaults(drawn.replicas(), simulation.random("fault limits"));
         schedule = given.orElseGet(
                 () -> FaultSchedule.draw(simulation.random("faults"), options, drawn.replicas(), plan.faultyFor()));

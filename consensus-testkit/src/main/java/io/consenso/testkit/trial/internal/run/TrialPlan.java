@@ -31,14 +31,15 @@ public record TrialPlan<S extends ReplicatedState>(
         Workload workload,
         UnaryOperator<FaultOptions> faults,
         Duration faultyFor) {
-    Environment drawEnvironment(RandomGenerator random, Machines<S> drawn) {
+    Environment drawEnvironment(RandomGenerator random, Machines<S> drawn, boolean isAdvised) {
         return Environment.draw(
                         random,
                         cluster.replicas(),
                         clients,
                         engine.electionTimeout(),
                         engine.drawsLimits(),
-                        drawn.isActive())
+                        drawn.isActive(),
+                        isAdvised)
                 .fitTo(drawn, random);
     }
 
