@@ -152,15 +152,11 @@ public final class Timers {
             if (end == lease.due()) {
                 return take(lease);
             }
+            // The limit may include time that its leader never confirmed, and that will not be proven now.
+            long restartLimit = Math.min(lease.restartLimitNanos(), leases.restartLimit(lease.leaseNanos()));
             // With a new number, because a snapshot keeps only the order of the timers.
             store(new Timer(
-                    lease.name(),
-                    Kind.LEASE,
-                    end,
-                    nextNumber++,
-                    lease.leaseNanos(),
-                    lease.restartLimitNanos(),
-                    lease.command()));
+                    lease.name(), Kind.LEASE, end, nextNumber++, lease.leaseNanos(), restartLimit, lease.command()));
         }
         return null;
     }

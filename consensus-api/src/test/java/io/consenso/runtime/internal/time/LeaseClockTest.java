@@ -38,6 +38,17 @@ class LeaseClockTest {
         assertThat(lead(99, true)).isFalse();
     }
 
+    @Test
+    void timeThatWasNeverConfirmedBeforeALeaseBeganDoesNotProlongIt() {
+        stamp(0, 0);
+        stamp(3_600_000, 0);
+        setLease(100);
+        for (int i = 0; i < 6; i++) {
+            assertThat(lead(50, true)).isFalse();
+        }
+        assertThat(lead(50, true) || lead(50, true) || lead(50, true)).isTrue();
+    }
+
     private void setLease(long millis) {
         timers.put(timers.createLease("a", millis, Bytes.EMPTY));
         timers.endCall(true);
