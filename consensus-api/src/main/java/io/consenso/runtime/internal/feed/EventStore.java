@@ -68,7 +68,7 @@ final class EventStore {
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
         this.files = files;
-        burst = new Burst(host, lane, heapBytesMax, this::dropOverflow);
+        burst = new Burst(host, lane, heapBytesMax, this::dropUnusedOverflow);
         backlog = new Backlog(name, host, options.consumerBacklogBytesMax());
         kept = new KeptEvents(heapBytesMax);
     }
@@ -117,8 +117,20 @@ final class EventStore {
 
     /** Any thread. */
     void dropOverflow() {
+        dropOverflowIf(() -> true);
+    }
+
+    /** Any thread. The next burst may have begun since the last one ended. */
+    private void dropUnusedOverflow() {
+        dropOverflowIf(() -> burst.extraBytes() == 0);
+    }
+
+    private void dropOverflowIf(BooleanSupplier condition) {
         Overflow dropped;
         synchronized (this) {
+            if (!condition.getAsBoolean()) {
+                return;
+            }
             dropped = overflow;
             overflow = null;
         }

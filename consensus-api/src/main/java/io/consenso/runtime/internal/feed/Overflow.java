@@ -57,23 +57,47 @@ final class Overflow implements OlderEvents {
         this.bytesMax = bytesMax;
     }
 
+    /** One thread at a time. Creates a file without the lock, because that may wait for a sync. */
     @Override
-    public synchronized void append(EventBlock block) {
+    public void append(EventBlock block) {
+        try {
+            long newFileBytes = add(block);
+            if (newFileBytes > 0) {
+                beginFile(source.create(newFileBytes), newFileBytes);
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    /** Returns the size of the file that must be created first, or 0. */
+    private synchronized long add(EventBlock block) throws IOException {
         if (isClosed) {
-            return;
+            return 0;
         } else if (keptFrom == null) {
             keptFrom = block.start();
         }
         unwritten.add(block);
         unwrittenBytes += block.events().length();
-        try {
-            dropOldest(bytesMax.getAsLong());
-            if (unwrittenBytes >= CHUNK_BYTES) {
-                write();
-            }
-        } catch (IOException e) {
-            fail(e);
+        dropOldest(bytesMax.getAsLong());
+        if (unwrittenBytes < CHUNK_BYTES) {
+            return 0;
+        } else if (files.isEmpty() || fileBytes >= fileBytesMax) {
+            return Math.max(FILE_BYTES_MIN, writtenBytes / 4);
         }
+        write();
+        return 0;
+    }
+
+    private synchronized void beginFile(FileChannel file, long bytes) throws IOException {
+        if (isClosed) {
+            file.close();
+            return;
+        }
+        files.add(file);
+        fileBytes = 0;
+        fileBytesMax = bytes;
+        write();
     }
 
     private void dropOldest(long keptBytes) throws IOException {
@@ -98,11 +122,6 @@ final class Overflow implements OlderEvents {
     }
 
     private void write() throws IOException {
-        if (files.isEmpty() || fileBytes >= fileBytesMax) {
-            fileBytesMax = Math.max(FILE_BYTES_MIN, writtenBytes / 4);
-            files.add(source.create(fileBytesMax));
-            fileBytes = 0;
-        }
         ByteBuffer chunk = ByteBuffer.allocate(unwrittenBytes);
         unwritten.forEach(block -> block.events().copyTo(chunk));
         for (chunk.flip(); chunk.hasRemaining(); ) {

@@ -120,7 +120,8 @@ public final class StateFiles {
             return;
         } else if (!Files.isDirectory(directory)) {
             create(parent, disk);
-            Files.createDirectory(directory);
+            // Another thread may be faster.
+            Files.createDirectories(directory);
         } else if (!Files.isWritable(parent) || !Files.isReadable(parent)) {
             return;
         }

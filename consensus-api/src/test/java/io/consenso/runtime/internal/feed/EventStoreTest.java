@@ -3,18 +3,27 @@
 package io.consenso.runtime.internal.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import io.consenso.Bytes;
 import io.consenso.internal.disk.MemoryRows;
 import io.consenso.internal.disk.ReservedRows.Family;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.files.StateFiles;
 import io.consenso.spi.Host;
+import io.consenso.spi.StateDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +98,111 @@ class EventStoreTest {
         store.dropExpired(0);
 
         assertThat(older.read(Place.after(0), 100)).isEmpty();
+    }
+
+    /** Runs no timer by itself. */
+    private static final class ManualTime implements Host, Host.Lane {
+        private final List<Runnable> timers = new CopyOnWriteArrayList<>();
+        private volatile long nanos;
+
+        @Override
+        public long wallMillis() {
+            return 0;
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return Host.system().random();
+        }
+
+        @Override
+        public Host.Lane lane(String name) {
+            return this;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nanos;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public void after(long delayNanos, Runnable task) {
+            timers.add(task);
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void theEndOfABurstLeavesTheEventsOfTheNextOne() throws InterruptedException {
+        var time = new ManualTime();
+        ReplicaOptions options = ReplicaOptions.builder().feedBytesMax(1_000).build();
+        var store = new EventStore("test", options, time, time, () -> true, this::newFile);
+        List<Bytes> many = Collections.nCopies(50, Bytes.wrap(new byte[100]));
+        store.add(1, 0, many, 0);
+        store.published(1);
+        time.nanos = Duration.ofHours(1).toNanos();
+
+        Thread ending = new Thread(time.timers.get(0));
+        synchronized (store) {
+            ending.start();
+            while (ending.isAlive() && ending.getState() != Thread.State.BLOCKED) {
+                ending.join(1);
+            }
+            store.add(2, 0, many, 0);
+        }
+        ending.join();
+
+        assertThat(store.find(Place.after(1), 0).keptFrom())
+                .matches(kept -> !Place.after(1).isBefore(kept));
+        assertThat(store.find(Place.after(1), 100).older().read(Place.after(1), 100))
+                .isNotEmpty();
+    }
+
+    private static EventBlock mebibyte(int index) {
+        return new EventBlock(Place.after(index - 1), Place.after(index), Bytes.wrap(new byte[1 << 20]), 0, 0);
+    }
+
+    /** That may wait for a disk. In a simulation, a lane that waits for a lock meanwhile stops all others for good. */
+    @Test
+    void anOverflowIsReadAndClosedWhileItCreatesAFile() {
+        var overflow = new AtomicReference<Overflow>();
+        List<FileChannel> files = new ArrayList<>();
+        overflow.set(new Overflow("test", () -> 20L << 20, bytes -> {
+            FutureTask<List<OlderEvents.Part>> read =
+                    new FutureTask<>(() -> overflow.get().read(Place.after(0), 1));
+            new Thread(read).start();
+            assertThat(read)
+                    .succeedsWithin(Duration.ofSeconds(30))
+                    .asInstanceOf(LIST)
+                    .hasSize(1);
+            overflow.get().close();
+            files.add(newFile(bytes));
+            return files.get(0);
+        }));
+
+        overflow.get().append(mebibyte(1));
+
+        assertThat(files).singleElement().matches(file -> !file.isOpen());
+    }
+
+    @Test
+    void anotherThreadMayCreateTheDirectoryOfAnOverflowAtTheSameTime() throws IOException {
+        Path state = directory.resolve("group/state");
+        StateFiles.create(state, new StateDisk() {
+            @Override
+            public void sync(Path path) throws IOException {
+                Files.createDirectories(state);
+            }
+        });
+
+        assertThat(state).isDirectory();
     }
 
     @Test
