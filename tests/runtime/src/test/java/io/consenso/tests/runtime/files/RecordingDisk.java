@@ -5,7 +5,6 @@ package io.consenso.tests.runtime.files;
 import io.consenso.Bytes;
 import io.consenso.spi.StateDisk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -66,11 +66,12 @@ final class RecordingDisk implements StateDisk {
         }
     }
 
+    /** Unlike {@link Files#walk}, it does not fail if a thread of RocksDB deletes a file meanwhile. */
     static List<Path> filesIn(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile).sorted().toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Stream.of(Objects.requireNonNull(directory.toFile().listFiles(), directory::toString))
+                .flatMap(child -> child.isDirectory() ? filesIn(child.toPath()).stream() : Stream.of(child.toPath()))
+                .filter(Files::isRegularFile)
+                .sorted()
+                .toList();
     }
 }
