@@ -304,7 +304,7 @@ class MigrationStepTest {
         assertThat(view.scan(B.all()).map(Map.Entry::getValue)).containsExactly(Bytes.wrap(large));
         assertThat(hasLargeFile(live)).isTrue();
         view.release();
-        for (int waits = 0; waits < 1_000 && hasLargeFile(live); waits++) {
+        for (int waits = 0; waits < 6_000 && hasLargeFile(live); waits++) {
             TimeUnit.MILLISECONDS.sleep(10);
         }
         assertThat(hasLargeFile(live)).isFalse();

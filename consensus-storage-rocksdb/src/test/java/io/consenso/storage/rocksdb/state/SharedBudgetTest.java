@@ -90,6 +90,20 @@ class SharedBudgetTest {
         return machine.feature(MetricSource.class).orElseThrow().read(metric);
     }
 
+    /** Returns the size of all memtables as soon as it is at most this one, or after a minute. */
+    private double memtableBytesAfterFlushes(double bytesMax) {
+        long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (true) {
+            double bytes = opened.stream()
+                    .mapToDouble(machine -> read(machine, Metric.MEMTABLE_BYTES))
+                    .sum();
+            if (bytes <= bytesMax || System.nanoTime() - end >= 0) {
+                return bytes;
+            }
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
     private List<Path> files(int number, String part) throws IOException {
         try (Stream<Path> all = Files.list(live(number))) {
             return all.filter(file -> file.getFileName().toString().contains(part))
@@ -103,10 +117,7 @@ class SharedBudgetTest {
         for (int i = 0; i < 12; i++) {
             write(open(new ScriptedMachine(B)), B, 400);
         }
-        assertThat(opened.stream()
-                        .mapToDouble(machine -> read(machine, Metric.MEMTABLE_BYTES))
-                        .sum())
-                .isBetween(800.0 * KIB, 2.4 * KIB * KIB);
+        assertThat(memtableBytesAfterFlushes(1.8 * KIB * KIB)).isBetween(800.0 * KIB, 1.8 * KIB * KIB);
         assertThat(opened).allMatch(machine -> read(machine, Metric.STATE_BYTES) >= 400 * KIB);
     }
 

@@ -24,9 +24,10 @@ public final class DatabaseMetrics {
             throws RocksDBException {
         return switch (metric) {
             case STATE_BYTES ->
-                sum(db, families, "rocksdb.live-sst-files-size")
-                        + sum(db, families, "rocksdb.live-blob-file-size")
-                        + sum(db, families, MEMTABLES);
+                // Memtables first, or the rows of a flush that ends meanwhile would be in neither.
+                sum(db, families, MEMTABLES)
+                        + sum(db, families, "rocksdb.live-sst-files-size")
+                        + sum(db, families, "rocksdb.live-blob-file-size");
             case MEMTABLE_BYTES -> sum(db, families, MEMTABLES);
             case STALL_SECONDS ->
                 waitedNanos / 1e9 + number(db.getMapProperty("rocksdb.dbstats"), "db.user_write_stall_micros") / 1e6;

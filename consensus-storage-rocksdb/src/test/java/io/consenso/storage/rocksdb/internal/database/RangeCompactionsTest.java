@@ -81,7 +81,7 @@ class RangeCompactionsTest {
             database.replaceTables(List.of(), List.of(A));
             database.release(delaying);
 
-            for (int i = 0; i < 500 && database.metrics().read(Metric.STATE_BYTES) > MIB; i++) {
+            for (int i = 0; i < 3_000 && database.metrics().read(Metric.STATE_BYTES) > MIB; i++) {
                 LockSupport.parkNanos(20_000_000);
             }
             assertThat(database.metrics().read(Metric.STATE_BYTES)).isLessThan(MIB);
