@@ -145,6 +145,7 @@ class UpgradeTrialTest {
                 .hasMessageContainingAll("does not reach version 2", "no rate");
     }
 
+    @Tag("long")
     @Test
     void theEffectsOfARisePass() {
         assertThat(passes(upgrade(Home.HEAP, 2, Change.BONUS), 1).effects()).doesNotContainKey(OLD_LIBRARY);
