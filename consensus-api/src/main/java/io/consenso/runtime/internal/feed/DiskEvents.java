@@ -77,7 +77,8 @@ final class DiskEvents implements OlderEvents {
                 .array();
         byte[] value = block.events().toArray();
         rows.append(Family.EVENTS, key, value);
-        Run added = new Run(block.end(), value.length, RowChecksum.of(key, value), block.firstMillis(), block.lastMillis());
+        Run added =
+                new Run(block.end(), value.length, RowChecksum.of(key, value), block.firstMillis(), block.lastMillis());
         Run last = runs.peekLast();
         runs.add(
                 last == null || isComplete(last, added)

@@ -13,6 +13,8 @@ import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Host;
+import io.consenso.spring.boot.internal.memory.MemoryNetwork;
+import io.consenso.spring.boot.internal.memory.MemoryStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

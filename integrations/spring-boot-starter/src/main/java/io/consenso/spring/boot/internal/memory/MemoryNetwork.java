@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.spring.boot;
+package io.consenso.spring.boot.internal.memory;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Carries frames between the members in one process. One of them can be cut off. Thread-safe. */
-final class MemoryNetwork implements AutoCloseable {
+public final class MemoryNetwork implements AutoCloseable {
     private static final int WAITING_FRAMES_MAX = 65_536;
 
     private final Set<PeerId> members;
@@ -35,20 +35,20 @@ final class MemoryNetwork implements AutoCloseable {
 
     private record Inbox(PeerId member, String group) {}
 
-    MemoryNetwork(List<PeerId> members) {
+    public MemoryNetwork(List<PeerId> members) {
         this.members = Set.copyOf(members);
     }
 
-    Transport transport(PeerId self) {
+    public Transport transport(PeerId self) {
         return new Endpoint(self);
     }
 
-    void disconnect(PeerId member) {
+    public void disconnect(PeerId member) {
         disconnected = member;
         notifyEnds(member, Transport.Receiver::onDisconnect);
     }
 
-    void reconnect() {
+    public void reconnect() {
         PeerId member = disconnected;
         disconnected = null;
         if (member != null) {

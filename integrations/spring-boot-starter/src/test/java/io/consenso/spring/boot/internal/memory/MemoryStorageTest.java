@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.spring.boot;
+package io.consenso.spring.boot.internal.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

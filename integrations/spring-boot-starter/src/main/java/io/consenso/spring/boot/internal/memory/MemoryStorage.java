@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.spring.boot;
+package io.consenso.spring.boot.internal.memory;
 
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
@@ -23,7 +23,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.springframework.util.FileSystemUtils;
 
 /** A storage on the heap. Only a state machine that keeps its state in files gets a temporary directory. Thread-safe. */
-final class MemoryStorage implements Storage {
+public final class MemoryStorage implements Storage {
     private final long id = ThreadLocalRandom.current().nextLong() | 1;
     private final Map<String, MemoryLog> logs = new ConcurrentHashMap<>();
     private final Map<String, MemorySnapshots> snapshots = new ConcurrentHashMap<>();
