@@ -46,7 +46,7 @@ final class Overflow implements OlderEvents {
 
     /** Creates files that are deleted when they are closed. */
     interface FileSource {
-        /** @param bytes about how long the file will be */
+        /** Creates a file that will have about this many bytes. */
         FileChannel create(long bytes) throws IOException;
     }
 

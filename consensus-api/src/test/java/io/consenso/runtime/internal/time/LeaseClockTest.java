@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Applies the stamps of leaders that each last less than a lease. */
@@ -25,7 +26,7 @@ class LeaseClockTest {
         for (int i = 0; i < 5; i++) {
             assertThat(lead(50, true)).isFalse();
         }
-        assertThat(lead(50, true) || lead(50, true)).isTrue();
+        assertThat(IntStream.range(0, 2).anyMatch(i -> lead(50, true))).isTrue();
     }
 
     @Test
@@ -46,7 +47,7 @@ class LeaseClockTest {
         for (int i = 0; i < 6; i++) {
             assertThat(lead(50, true)).isFalse();
         }
-        assertThat(lead(50, true) || lead(50, true) || lead(50, true)).isTrue();
+        assertThat(IntStream.range(0, 3).anyMatch(i -> lead(50, true))).isTrue();
     }
 
     private void setLease(long millis) {

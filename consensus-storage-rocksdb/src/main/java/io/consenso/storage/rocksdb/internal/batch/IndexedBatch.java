@@ -59,7 +59,7 @@ public final class IndexedBatch {
         return scan(family, range, () -> {});
     }
 
-    /** @param requireValid throws if the stream may no longer be used */
+    /** Returns the rows of a range. {@code requireValid} throws if the stream may no longer be used. */
     public Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range, Runnable requireValid) {
         write(family);
         Scan.Source stored = new Scan.Source() {

@@ -336,7 +336,7 @@ public final class StateDatabase {
         uncapturedBytes = 0;
     }
 
-    /** @param mustResume whether {@link #resume} must succeed on the capture, even if there are no gaps */
+    /** Captures the files. With {@code mustResume}, {@link #resume} succeeds on them even if there are no gaps. */
     public void capture(Path target, boolean mustResume) {
         call(() -> {
             checkBackground();

@@ -22,7 +22,7 @@ public final class Gaps {
     private final NavigableMap<byte[], Gap> byLower = new TreeMap<>(Arrays::compareUnsigned);
     private long heapBytes;
 
-    /** @param since the sequence number of RocksDB from which on the keys have no rows */
+    /** Keys that have no rows from the sequence number {@code since} of RocksDB on. */
     public record Gap(KeyRange keys, long since) {
         long heapBytes() {
             byte[] upper = keys.upper;

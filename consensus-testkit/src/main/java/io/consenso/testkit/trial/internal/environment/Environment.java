@@ -71,7 +71,11 @@ public record Environment(
         }
     }
 
-    /** @param isAdvised whether the advice of the storages shortens the logs, which a chosen trailing log would prevent */
+    /**
+     * Draws the environment of a run.
+     *
+     * @param isAdvised whether the advice of the storages shortens the logs, which a chosen trailing log would prevent
+     */
     public static Environment draw(
             RandomGenerator random,
             List<Integer> replicas,
