@@ -123,7 +123,7 @@ public interface Engine<M> {
     /**
      * Reports that this replica has taken a snapshot, which is durable. The engine may now compact the log up to
      * {@code compactTo} at most. It does so with {@link Ready#persist()}. The same snapshot may be reported again,
-     * also after a newer one, and {@code compactTo} may lie before the log or after the snapshot.
+     * also after a newer one, and {@code compactTo} may lie before the log.
      */
     void snapshotTaken(SnapshotMeta meta, long compactTo);
 

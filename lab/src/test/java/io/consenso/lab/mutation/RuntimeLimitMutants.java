@@ -33,8 +33,8 @@ final class RuntimeLimitMutants {
                         "advice-drops-what-a-member-lacks",
                         "A leader follows the advice to compact only for entries that no member lacks.",
                         "Compaction",
-                        "engine.snapshotTaken(meta, Math.min(index, unneeded(engine)))",
-                        "engine.snapshotTaken(meta, index)",
+                        "long compactTo = Math.min(index, unneeded(engine));",
+                        "long compactTo = index;",
                         "EarlyCompactionTest#aLeaderKeepsWhatAnAbsentMemberLacks"),
                 mutant(
                         "long-log-dropped-before-the-answer",

@@ -137,12 +137,13 @@ final class Compaction {
 
     /** Drops unneeded entries up to this one. The snapshot may have been damaged or replaced since it was taken. */
     private void compactLater(Engine<?> engine, long index) {
+        long compactTo = Math.min(index, unneeded(engine));
         snapshots
                 .store()
                 .latest()
                 .map(Stored::meta)
                 .filter(meta -> meta.index() <= reached())
-                .ifPresent(meta -> engine.snapshotTaken(meta, Math.min(index, unneeded(engine))));
+                .ifPresent(meta -> engine.snapshotTaken(meta, Math.min(compactTo, meta.index())));
     }
 
     /** Returns the index up to which no peer is known to need the log. In a dispute, peers get no snapshot instead. */

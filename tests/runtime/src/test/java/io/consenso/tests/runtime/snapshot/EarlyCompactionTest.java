@@ -4,6 +4,9 @@ package io.consenso.tests.runtime.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.SnapshotMeta;
+import io.consenso.testkit.engine.ForwardingEngine;
+import io.consenso.engine.EngineFactory;
 import io.consenso.PeerId;
 import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.runtime.ReplicaOptions;
@@ -28,7 +31,7 @@ class EarlyCompactionTest extends ReplicaTest {
     private final Map<PeerId, Consumer<CompactionAdvice>> listeners = new HashMap<>();
 
     private PeerId startAdvised(long seed, PeerId... witnesses) {
-        prepare(3, seed);
+        prepare(3, seed, strict(engine()));
         cluster.witnesses(witnesses).storage((node, storage) -> new ForwardingStorage(storage) {
             @Override
             public void onCompactionAdvised(Consumer<CompactionAdvice> listener) {
@@ -38,6 +41,17 @@ class EarlyCompactionTest extends ReplicaTest {
         PeerId leader = cluster.start().awaitLeader(SOON);
         write(leader, 30);
         return leader;
+    }
+
+    /** An engine of a user may compact as far as it is told. */
+    private static <M> EngineFactory<M> strict(EngineFactory<M> factory) {
+        return ForwardingEngine.around(factory, (boot, engine) -> new ForwardingEngine<M>(engine) {
+            @Override
+            public void snapshotTaken(SnapshotMeta meta, long compactTo) {
+                assertThat(compactTo).isLessThanOrEqualTo(meta.index());
+                super.snapshotTaken(meta, compactTo);
+            }
+        });
     }
 
     private void write(PeerId leader, int entries) {
