@@ -296,18 +296,15 @@ class AutopilotRepairTest extends PilotedTest {
             awaitVoters(1, 2, 3, 4);
             cluster.peers().forEach(cluster::crash);
 
-            // The group gets its id only when all members have reported their version.
+            // The group gets its id only when all members support that.
             want(1, 2, 3);
-            simulation
-                    .network()
-                    .filter((from, to, group, frame) ->
-                            from.equals(n(3)) && phase(1) == Phase.MEMBER && phase(2) == Phase.MEMBER
-                                    ? Verdict.DROP
-                                    : Verdict.DELIVER);
+            ReplicaOptions newest = options.build();
+            ReplicaOptions old = newest.toBuilder().libraryVersion(2).build();
+            cluster.options(peer -> peer.equals(n(3)) ? old : newest);
             wipe(1, 2, 3);
             runUntil(() -> phase(1) == Phase.MEMBER && phase(2) == Phase.MEMBER);
             cluster.crash(n(3));
-            simulation.network().unfilter();
+            cluster.options(newest);
             proposeMany(leader(), hasNewerMembers ? 0 : 50, "new");
             want(1, 2, 3, 5);
             boot(5);

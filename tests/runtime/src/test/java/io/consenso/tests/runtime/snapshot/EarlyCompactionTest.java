@@ -4,13 +4,13 @@ package io.consenso.tests.runtime.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.SnapshotMeta;
-import io.consenso.testkit.engine.ForwardingEngine;
-import io.consenso.engine.EngineFactory;
 import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.EngineFactory;
 import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage.CompactionAdvice;
+import io.consenso.testkit.engine.ForwardingEngine;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.trial.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;

@@ -49,7 +49,12 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
 
         @Override
         public Snapshot snapshot() {
-            return out -> out.write(new byte[stateMebibytes << 20]);
+            return out -> {
+                byte[] mebibyte = new byte[1 << 20];
+                for (int i = 0; i < stateMebibytes; i++) {
+                    out.write(mebibyte);
+                }
+            };
         }
 
         @Override
@@ -178,8 +183,12 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
 
     /** Writes more than the 32 MiB that always stay, and less than a quarter of the state. */
     private void writeLongLog(PeerId leader) {
+        writeLongLog(leader, 36);
+    }
+
+    private void writeLongLog(PeerId leader, int mebibytes) {
         stateMebibytes = 160;
-        for (int i = 0; i < 36; i++) {
+        for (int i = 0; i < mebibytes; i++) {
             cluster.await(send(leader, "x".repeat(1 << 20)), SOON);
         }
         run(100);
@@ -258,14 +267,13 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
         PeerId leader = start();
         PeerId follower = others(leader).get(0);
         dropWhere(LOG_NEED::isOf, leader);
-        writeLongLog(leader);
-        writeLongLog(leader);
+        // A third copy of the log would not fit into the heap.
+        cluster.crash(others(leader).get(1));
+        writeLongLog(leader, 46);
         checkpoint(follower);
         run(100);
 
-        // The 40 MiB are about half of the entries.
-        assertThat(kept(follower) * 100 / cluster.status(follower).snapshotIndex())
-                .isBetween(50L, 60L);
+        assertThat(kept(follower)).isBetween(38L, 43L);
     }
 
     @Test
