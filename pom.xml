@@ -34,6 +34,7 @@
   <modules>
     <module>bom</module>
     <module>consensus-api</module>
+    <module>consensus-partitions</module>
     <module>consensus-testkit</module>
     <!-- These are built two at a time. The slowest come first, so that none is left to run alone. -->
     <module>consensus-storage-rocksdb</module>
@@ -123,6 +124,11 @@
       <dependency>
         <groupId>io.consenso</groupId>
         <artifactId>consensus-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-partitions</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,6 +25,11 @@
       </dependency>
       <dependency>
         <groupId>io.consenso</groupId>
+        <artifactId>consensus-partitions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
         <artifactId>consensus-raft</artifactId>
         <version>${project.version}</version>
       </dependency>

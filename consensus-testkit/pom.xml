@@ -20,6 +20,10 @@
       <artifactId>consensus-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-partitions</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>

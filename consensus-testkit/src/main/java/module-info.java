@@ -6,6 +6,7 @@
  */
 module io.consenso.testkit {
     requires transitive io.consenso.api;
+    requires transitive io.consenso.partitions;
     requires com.google.protobuf;
     requires static org.jspecify;
     requires transitive org.assertj.core;
