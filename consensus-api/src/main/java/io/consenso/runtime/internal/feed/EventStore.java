@@ -73,11 +73,15 @@ final class EventStore {
         kept = new KeptEvents(heapBytesMax);
     }
 
-    void add(long index, int firstOrdinal, List<Bytes> events, long millis) {
+    /** Returns the length of the events. */
+    long add(long index, int firstOrdinal, List<Bytes> events, long millis) {
         long before = kept.bytes();
+        long length = 0;
         synchronized (this) {
             for (int i = 0; i < events.size(); i++) {
-                kept.add(index, firstOrdinal + i, events.get(i), millis);
+                Bytes event = events.get(i);
+                kept.add(index, firstOrdinal + i, event, millis);
+                length += event.length();
             }
         }
         unpublishedBytes += kept.bytes() - before;
@@ -85,6 +89,7 @@ final class EventStore {
             burst.reach(unpublishedBytes);
         }
         evict();
+        return length;
     }
 
     private void evict() {

@@ -13,7 +13,6 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.Host;
-import java.io.IOError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -37,12 +36,11 @@ public final class Feed {
     private static final long READER_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final ReplicaContext context;
-    private final Consumer<Throwable> fault;
     private final Host.Lane lane;
     private final EventStore store;
     private final Ancestors ancestors;
-    private final PagesAhead ahead;
     private final ReadPace pace;
+    private final OlderReads reads;
 
     // Apply lane only.
     private boolean hasNews;
@@ -57,11 +55,6 @@ public final class Feed {
     private boolean isSweeping;
     private @Nullable ConsensusException closed;
 
-    /** Reads older events, so that the disk delays no reader that keeps up. Guarded by this. */
-    private Host.@Nullable Lane diskLane;
-
-    private boolean hasEnded;
-
     /** @param isQueued whether it waits for the disk lane. Each publication would otherwise add it there again */
     private record Request(
             EventPosition from,
@@ -73,13 +66,12 @@ public final class Feed {
     /** @param fault halts the replica, on any thread */
     public Feed(ReplicaContext context, Consumer<Throwable> fault) {
         this.context = context;
-        this.fault = fault;
         lane = context.host().lane(context.name() + "-feed");
         var files = new OverflowFiles(context.storage(), context.group());
         store = new EventStore(context.name(), context.options(), context.host(), lane, this::hasReaders, files);
         ancestors = new Ancestors(context.identity());
-        ahead = new PagesAhead(context.host(), lane);
         pace = new ReadPace(context.host()::nanoTime);
+        reads = new OlderReads(context, store, pace, lane, fault);
         readerUntilNanos = context.host().nanoTime();
     }
 
@@ -89,10 +81,8 @@ public final class Feed {
 
     /** Adds the events of a command with this log time. Readers get them after {@link #publish}. Apply lane. */
     public void add(long index, int firstOrdinal, List<Bytes> events, long millis) {
-        for (int i = 0; i < events.size(); i++) {
-            pace.emitted(events.get(i).length());
-        }
-        store.add(index, firstOrdinal, events, millis);
+        pace.working();
+        pace.emitted(store.add(index, firstOrdinal, events, millis));
         hasNews = true;
     }
 
@@ -174,7 +164,7 @@ public final class Feed {
     public void restore(SnapshotHeader header, long index, @Nullable ReservedRows rows) {
         store.restore(header, index, rows);
         ancestors.restore(header, index);
-        ahead.clear();
+        reads.clear();
         hasNews = true;
     }
 
@@ -262,9 +252,9 @@ public final class Feed {
             lose(request, found.keptFrom());
         } else if (older == null || from.index() > published) {
             complete(request, page(request, found.segments(), published), mayBeEmpty);
-        } else if (!answerWith(ahead.take(from), request, mayBeEmpty)
+        } else if (!answerWith(reads.takeAhead(from), request, mayBeEmpty)
                 && !request.isQueued().getAndSet(true)) {
-            onDiskLane(from, () -> answerFrom(older, request));
+            reads.whenDue(from, () -> answerFrom(older, request));
         }
     }
 
@@ -288,25 +278,6 @@ public final class Feed {
         request.page().completeExceptionally(new EventsLostException(request.from(), oldest));
     }
 
-    /** Runs a read at this place, but not before the one that is planned there is due. */
-    private void onDiskLane(Place from, Runnable task) {
-        Host.Lane reading;
-        synchronized (this) {
-            if (diskLane == null && !hasEnded) {
-                diskLane = context.host().lane(context.name() + "-feed-disk");
-            }
-            reading = diskLane;
-        }
-        PagesAhead.Rest planned = ahead.planned(from);
-        long pauseNanos =
-                planned == null ? 0 : planned.nextReadNanos() - context.host().nanoTime();
-        if (reading != null && pauseNanos > 0) {
-            reading.after(pauseNanos, task);
-        } else if (reading != null) {
-            reading.defer(task);
-        }
-    }
-
     private void answerFrom(OlderEvents older, Request request) {
         request.isQueued().set(false);
         if (request.page().isDone()) {
@@ -315,17 +286,8 @@ public final class Feed {
         boolean mayBeEmpty =
                 request.untilNanos() != Long.MAX_VALUE && context.host().nanoTime() - request.untilNanos() >= 0;
         Place from = Place.of(request.from());
-        PagesAhead.Rest read = ahead.take(from);
-        if (read == null) {
-            try {
-                read = readFrom(older, from, request.bytesMax());
-            } catch (IOError e) {
-                fault.accept(e);
-                return;
-            }
-            ahead.forget(from);
-        }
-        if (answerWith(read, request, mayBeEmpty)) {
+        PagesAhead.Rest read = reads.takeOrRead(older, from, request.bytesMax());
+        if (read == null || answerWith(read, request, mayBeEmpty)) {
             return;
         }
         Place keptFrom = store.find(from, 0).keptFrom();
@@ -338,31 +300,6 @@ public final class Feed {
         }
     }
 
-    private PagesAhead.Rest readFrom(OlderEvents older, Place from, int pageBytes) {
-        PagesAhead.Rest planned = ahead.planned(from);
-        long dueNanos = planned == null ? context.host().nanoTime() : planned.nextReadNanos();
-        List<OlderEvents.Part> parts = older.read(from, ahead.bytesToRead(from, pageBytes));
-        long bytes = 0;
-        for (OlderEvents.Part part : parts) {
-            bytes += part.events().length();
-        }
-        return new PagesAhead.Rest(parts, pace.nextReadAt(dueNanos, bytes));
-    }
-
-    /** Reads the next page of a reader while it gets the last one. */
-    private void readAhead(Place from, int pageBytes) {
-        OlderEvents older = store.find(from, 0).older();
-        try {
-            if (older == null) {
-                ahead.forget(from);
-            } else if (ahead.planned(from) != null) {
-                ahead.fill(from, readFrom(older, from, pageBytes));
-            }
-        } catch (IOError e) {
-            fault.accept(e);
-        }
-    }
-
     /** Returns false if there are no parts. */
     private boolean answerWith(PagesAhead.@Nullable Rest read, Request request, boolean mayBeEmpty) {
         if (read == null || read.parts().isEmpty()) {
@@ -372,16 +309,11 @@ public final class Feed {
                 read.parts().stream().map(OlderEvents.Part::events).toList();
         FeedPage page = page(request, segments, published());
         int firstBytes = segments.get(0).length();
-        if (firstBytes > 2L * request.bytesMax()
-                && firstBytes > 2L * page.events().length()) {
+        if (firstBytes > 2L * request.bytesMax() && firstBytes > 2L * page.length()) {
             // A slice would keep the whole part in memory, once for each reader.
             page = new FeedPage(Bytes.wrap(page.events().toArray()), page.next());
         }
-        Place next = Place.of(page.next());
-        int pageBytes = request.bytesMax();
-        if (ahead.put(next, read, pageBytes)) {
-            onDiskLane(next, () -> readAhead(next, pageBytes));
-        }
+        reads.prepareNext(Place.of(page.next()), read, request.bytesMax());
         complete(request, page, mayBeEmpty);
         return true;
     }
@@ -441,15 +373,8 @@ public final class Feed {
     }
 
     public void close() {
-        Host.Lane reading;
-        synchronized (this) {
-            hasEnded = true;
-            reading = diskLane;
-        }
         lane.close();
-        if (reading != null) {
-            reading.close();
-        }
+        reads.close();
         store.dropOverflow();
     }
 }

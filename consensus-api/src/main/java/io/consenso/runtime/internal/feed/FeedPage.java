@@ -21,6 +21,14 @@ public record FeedPage(List<Bytes> parts, EventPosition next) {
         return parts.isEmpty();
     }
 
+    int length() {
+        int length = 0;
+        for (Bytes part : parts) {
+            length += part.length();
+        }
+        return length;
+    }
+
     /** Returns the events as {@link EventReader} reads them. Copies them if there are several parts. */
     Bytes events() {
         return parts.size() == 1 ? parts.get(0) : Bytes.concat(parts);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +32,17 @@ final class PagesAhead {
     /**
      * What a reader has not got yet of its last read.
      *
-     * @param parts none if its next read is planned
-     * @param nextReadNanos when that read is due
+     * @param nextReadNanos when its next read is due
      */
     record Rest(List<OlderEvents.Part> parts, long nextReadNanos) {}
 
-    private record Slot(Rest rest, long sinceNanos) {}
+    private sealed interface Slot {
+        long sinceNanos();
+    }
+
+    private record Planned(long dueNanos, long sinceNanos) implements Slot {}
+
+    private record Filled(Rest rest, long sinceNanos) implements Slot {}
 
     PagesAhead(Host host, Host.Lane lane) {
         this.host = host;
@@ -65,36 +71,39 @@ final class PagesAhead {
             bytes += parts.get(--first).events().length();
         }
         boolean isEnough = bytes > pageBytes / 2;
-        Rest rest =
-                new Rest(isEnough ? List.copyOf(parts.subList(first, parts.size())) : List.of(), read.nextReadNanos());
-        boolean isNew = slots.putIfAbsent(next, new Slot(rest, host.nanoTime())) == null;
+        long now = host.nanoTime();
+        Slot slot = isEnough
+                ? new Filled(new Rest(List.copyOf(parts.subList(first, parts.size())), read.nextReadNanos()), now)
+                : new Planned(read.nextReadNanos(), now);
+        boolean isNew = slots.putIfAbsent(next, slot) == null;
         armSweep();
         return isNew && !isEnough;
     }
 
-    /** Returns the read that is planned at this place, or null. */
-    synchronized @Nullable Rest planned(Place from) {
-        Slot slot = slots.get(from);
-        return slot != null && slot.rest().parts().isEmpty() ? slot.rest() : null;
+    /** Returns when the read that is planned at this place is due. */
+    synchronized OptionalLong plannedAt(Place from) {
+        return slots.get(from) instanceof Planned planned ? OptionalLong.of(planned.dueNanos()) : OptionalLong.empty();
     }
 
     /** Keeps the result of a read, if that is still planned. */
     synchronized void fill(Place from, Rest read) {
-        if (planned(from) != null && read.parts().isEmpty()) {
+        if (!(slots.get(from) instanceof Planned)) {
+            return;
+        }
+        if (read.parts().isEmpty()) {
             slots.remove(from);
-        } else if (planned(from) != null) {
-            slots.put(from, new Slot(read, host.nanoTime()));
+        } else {
+            slots.put(from, new Filled(read, host.nanoTime()));
         }
     }
 
     /** Removes and returns the events for a page that begins at this place, or returns null. */
     synchronized @Nullable Rest take(Place from) {
-        Slot slot = slots.get(from);
-        if (slot == null || slot.rest().parts().isEmpty()) {
-            return null;
+        if (slots.get(from) instanceof Filled filled) {
+            slots.remove(from);
+            return filled.rest();
         }
-        slots.remove(from);
-        return slot.rest();
+        return null;
     }
 
     /** Drops the plan of a read, because its reader has come first. */

@@ -39,11 +39,15 @@ final class ReadPace {
         windowSinceNanos = clock.getAsLong();
     }
 
-    void emitted(int bytes) {
+    /** Counts the lane as working from now until {@link #published}. */
+    void working() {
         if (!isWorking) {
             isWorking = true;
             workSinceNanos = clock.getAsLong();
         }
+    }
+
+    void emitted(long bytes) {
         emittedBytes += bytes;
     }
 

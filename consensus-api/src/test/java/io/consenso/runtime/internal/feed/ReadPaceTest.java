@@ -17,6 +17,7 @@ class ReadPaceTest {
     private void write(int batchBytes, long busyMillis) {
         for (int i = 0; i < 100; i++) {
             now += (10 - busyMillis) * MILLI;
+            pace.working();
             pace.emitted(batchBytes);
             now += busyMillis * MILLI;
             pace.published();
