@@ -37,6 +37,13 @@ final class RuntimeLimitMutants {
                         "long compactTo = index;",
                         "EarlyCompactionTest#aLeaderKeepsWhatAnAbsentMemberLacks"),
                 mutant(
+                        "compacted-before-the-installation",
+                        "An engine learns of a fetched snapshot only when it is installed.",
+                        "Compaction",
+                        ".filter(meta -> meta.index() <= reached())",
+                        "",
+                        "EarlyCompactionTest#aFetchedSnapshotReplacesNoEntriesBeforeItIsInstalled"),
+                mutant(
                         "long-log-dropped-before-the-answer",
                         "A follower keeps a long log until the leader says that no member lacks it.",
                         "Compaction",

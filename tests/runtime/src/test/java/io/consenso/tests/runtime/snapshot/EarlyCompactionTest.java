@@ -168,6 +168,28 @@ class EarlyCompactionTest extends ReplicaTest {
     }
 
     @Test
+    void aFetchedSnapshotReplacesNoEntriesBeforeItIsInstalled() {
+        PeerId leader = startAdvised(1);
+        PeerId late = others(leader).get(0);
+        cluster.crash(late);
+        write(leader, 5);
+        // A follower does not know what the absent member lacks, and drops it.
+        PeerId next = others(leader).get(1);
+        long fetched = checkpoint(next).index();
+        advise(next, fetched);
+        cluster.await(cluster.transferLeadership(leader, next), SOON);
+        hooks(late).restore = () -> node(late).takes(Duration.ofSeconds(3));
+        restart(late);
+        runUntil(() -> snapshots(late).latest().isPresent());
+        advise(late, 20);
+        assertThat(cluster.status(late).appliedIndex()).isLessThan(fetched);
+        assertThat(floor(late)).isZero();
+
+        assertAllAgree();
+        assertThat(hooks(late).restores).isEqualTo(1);
+    }
+
+    @Test
     void aFailedSnapshotKeepsTheLogAndIsRepeatedOnlyAfterItsPause() {
         PeerId leader = startAdvised(1);
         hooks(leader).writing = () -> {
