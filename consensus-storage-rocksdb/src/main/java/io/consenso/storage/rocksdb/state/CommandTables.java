@@ -182,7 +182,8 @@ final class CommandTables implements Tables, Indexes.Rows {
                         "RANGE_TOO_LARGE",
                         "a range of the index " + index + " can be deleted only up to " + INDEX_RANGE_ROWS_MAX
                                 + " rows and " + COMMAND_BYTES_MAX
-                                + " bytes; delete a range of the table, or fewer rows in each command");
+                                + " bytes; delete the rows of scan(range).limit(1000) in each of several commands,"
+                                + " or a range of the table's own key, which has no limit");
             }
         }
         return keys;

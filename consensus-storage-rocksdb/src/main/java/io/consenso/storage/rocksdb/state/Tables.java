@@ -30,7 +30,8 @@ public interface Tables extends TableReader {
      * <p>A range of an index is deleted row by row, because its rows lie anywhere in the table.
      *
      * @throws ConsensusException.Rejected with the code {@code RANGE_TOO_LARGE} if a range of an index has more
-     *     than 10,000 rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing
+     *     than 10,000 rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing. Delete the rows of {@code
+     *     scan(range).limit(1000)} in each of several commands instead
      */
     default <K, V> void deleteRange(Range<K, V> range) {
         scan(range).map(Map.Entry::getKey).toList().forEach(key -> delete(range.table(), key));

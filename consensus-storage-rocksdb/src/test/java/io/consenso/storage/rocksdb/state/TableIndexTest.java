@@ -241,11 +241,26 @@ class TableIndexTest {
 
         machine.run(tables -> {
             assertThatThrownBy(() -> tables.deleteRange(BY_VALUE.where("")))
-                    .hasMessageContaining("[code=RANGE_TOO_LARGE]");
+                    .hasMessageContaining("[code=RANGE_TOO_LARGE]")
+                    .hasMessageContaining("scan(range).limit(1000)");
             assertThat(tables.getAll(A, List.of("k1", "none", "k0")).keySet()).containsExactly("k1", "k0");
             tables.deleteRange(A.all());
         });
         assertThat(keys(machine, BY_VALUE)).isEmpty();
+    }
+
+    @Test
+    void aLargeRangeOfAnIndexGoesInSeveralCommands() throws IOException {
+        ScriptedMachine machine = builds.open(with(BY_VALUE));
+        machine.run(tables -> IntStream.rangeClosed(0, 2_500).forEach(i -> tables.put(A, "k" + i, i == 7 ? "x" : "")));
+
+        for (int command = 0; command < 3; command++) {
+            machine.run(tables -> tables.scan(BY_VALUE.where(""))
+                    .limit(1_000)
+                    .toList()
+                    .forEach(row -> tables.delete(A, row.getKey())));
+        }
+        assertThat(keys(machine, BY_VALUE)).containsExactly("k7");
     }
 
     @Test
