@@ -33,7 +33,8 @@ module io.consenso.api {
             io.consenso.raft;
     exports io.consenso.forwarding;
     exports io.consenso.internal.calls to
-            io.consenso.coordination;
+            io.consenso.coordination,
+            io.consenso.shedlock;
     exports io.consenso.internal.disk to
             io.consenso.storage.rocksdb;
     exports io.consenso.internal.json to

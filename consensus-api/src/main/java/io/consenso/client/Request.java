@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Request<T> implements Surroundings.Action<RuntimeException> {
     final CompletableFuture<T> future = new RequestFuture<>();
     final boolean isOfLibrary = LibraryCalls.isInside();
+    final boolean isRenewal = isOfLibrary && LibraryCalls.isRenewing();
     final int bytes;
     final long deadlineNanos;
 

@@ -3,6 +3,7 @@
 package io.consenso.client;
 
 import io.consenso.ConsensusException;
+import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.VirtualCallers;
 import io.consenso.spi.Host;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * runs share one wake-up, and their commands share frames. Thread-safe.
  */
 final class Submissions {
-    /** Enough for the keep-alives and the polls of a coordination client. */
+    /** Enough for a coordination client to acquire and release. */
     private static final int LIBRARY_RESERVE = 8;
 
     private final ClientOptions options;
@@ -26,6 +27,7 @@ final class Submissions {
     private final Runnable begin;
 
     // Guarded by this.
+    private final RenewalReserve renewals = new RenewalReserve();
     private List<Request<?>> waiting = new ArrayList<>();
     private int pending;
     private int pendingOfLibrary;
@@ -101,17 +103,18 @@ final class Submissions {
                 || (pending > 0 && pendingBytes + request.bytes > options.pendingBytesMax());
         if (isClosed) {
             throw closed();
-        } else if (isFull && !request.isReleased && !hasReserve(request)) {
+        } else if (isFull && !request.isReleased && !tryReserve(request)) {
             throw new ConsensusException.Overloaded(
                     pending + " requests of " + pendingBytes + " bytes are unanswered in this client");
         }
     }
 
-    /** Replies that wait behind a callback keep their places. They must not keep a lease from being renewed. */
-    private boolean hasReserve(Request<?> request) {
-        return request.isOfLibrary
-                && pendingOfLibrary < pending
-                && pendingOfLibrary < Math.min(LIBRARY_RESERVE, options.pendingMax());
+    /** Replies that wait behind a callback keep their places. They must not stop the coordination client. */
+    private boolean tryReserve(Request<?> request) {
+        return (request.isRenewal && renewals.tryTake(request.future))
+                || (request.isOfLibrary
+                        && pendingOfLibrary < pending
+                        && pendingOfLibrary < Math.min(LIBRARY_RESERVE, options.pendingMax()));
     }
 
     /** Returns true once for the waiting requests. The caller must then wake the lane. */

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.calls;
 
+import io.consenso.Bytes;
 import io.consenso.RequestFuture;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LibraryCalls {
     private static final ThreadLocal<@Nullable Boolean> IS_INSIDE = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Bytes> RENEWAL = new ThreadLocal<>();
 
     private LibraryCalls() {}
 
@@ -27,6 +30,28 @@ public final class LibraryCalls {
         } finally {
             IS_INSIDE.remove();
         }
+    }
+
+    /** Does the same for a small request on which a lease depends. If a queue is full, it gets a {@link RenewalReserve}. */
+    public static <T> CompletableFuture<T> renew(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
+        Bytes outer = RENEWAL.get();
+        RENEWAL.set(request);
+        try {
+            return make(() -> call.apply(request));
+        } finally {
+            RENEWAL.set(outer);
+        }
+    }
+
+    /** Returns whether the calling thread is inside {@link #renew}. */
+    public static boolean isRenewing() {
+        return RENEWAL.get() != null;
+    }
+
+    /** Returns whether it renews with this very object. A replica may submit other commands inside that call. */
+    @SuppressWarnings("ReferenceEquality")
+    public static boolean isRenewal(Bytes request) {
+        return RENEWAL.get() == request;
     }
 
     /** Returns whether the calling thread is inside {@link #make}. */

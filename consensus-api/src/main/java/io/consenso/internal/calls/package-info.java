@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** What the coordination service shares with the runtime to get around callbacks. Exported only to that module. */
+/** What the coordination service and ShedLock share with the runtime to get around callbacks and full queues. */
 @NullMarked
 package io.consenso.internal.calls;
 

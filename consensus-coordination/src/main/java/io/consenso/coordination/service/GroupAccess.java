@@ -40,7 +40,10 @@ record GroupAccess(
     }
 
     CompletableFuture<CoordinationReply> propose(CoordinationCommand command) {
-        return propose.apply(Bytes.wrap(command.toByteArray())).thenApply(GroupAccess::parsed);
+        Bytes encoded = Bytes.wrap(command.toByteArray());
+        CompletableFuture<Bytes> reply =
+                command.hasKeepAlive() ? LibraryCalls.renew(encoded, propose) : propose.apply(encoded);
+        return reply.thenApply(GroupAccess::parsed);
     }
 
     CompletableFuture<CoordinationReply> query(CoordinationQuery question) {

@@ -208,7 +208,9 @@ final class RemoteState {
         ChangesQuery query = copy.query(eventsQuery(latches));
         Bytes encoded = Bytes.wrap(
                 CoordinationQuery.newBuilder().setChanges(query).build().toByteArray());
-        CompletableFuture<Bytes> reply = call(() -> client.query(encoded, ReadMode.atLeast(indexMin)));
+        // The reply to a keep-alive waits for it.
+        CompletableFuture<Bytes> reply =
+                LibraryCalls.renew(encoded, poll -> client.query(poll, ReadMode.atLeast(indexMin)));
         await(new Poll(query, waits, indexMin, answered, watchersAdded, host.nanoTime(), reply));
     }
 
@@ -297,7 +299,7 @@ final class RemoteState {
         CoordinationCommand nothing = CoordinationCommand.newBuilder()
                 .setKeepAlive(KeepAlive.getDefaultInstance())
                 .build();
-        var unused = call(() -> client.propose(Bytes.wrap(nothing.toByteArray())))
+        var unused = LibraryCalls.renew(Bytes.wrap(nothing.toByteArray()), client::propose)
                 .whenComplete((reply, failure) -> lane.execute(() -> {
                     if (failure == null || isOfFormerHistory(poll)) {
                         resume();

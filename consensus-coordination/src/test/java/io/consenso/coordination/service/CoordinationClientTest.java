@@ -386,6 +386,19 @@ class CoordinationClientTest {
     }
 
     @Test
+    void aRefusedKeepAliveIsRepeatedBeforeTheNextOneIsDue() {
+        try (OneLog log = new OneLog()) {
+            Coordination client = log.open("a");
+            Grant grant = log.await(() -> client.lock("x").acquire(LONG));
+            log.isRefused = CoordinationCommand::hasKeepAlive;
+            log.runLeases(0.8);
+            log.isRefused = command -> false;
+            log.runLeases(0.5);
+            assertThat(log.ask(grant::isHeld)).isTrue();
+        }
+    }
+
+    @Test
     void everyAnsweredCommandIsASignOfLife() {
         try (OneLog log = new OneLog()) {
             Coordination client = log.open("a");

@@ -8,6 +8,7 @@ import io.consenso.ForeignText;
 import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.shedlock.LockReply.Outcome;
 import io.consenso.spi.Host;
 import java.util.OptionalLong;
@@ -68,7 +69,8 @@ final class LockGroup {
         if (leftNanos <= 0) {
             throw new NoAnswer("the replies of the group took too long for lockAtMostFor", true);
         }
-        CompletableFuture<Bytes> reply = group.propose(command.encode());
+        CompletableFuture<Bytes> reply =
+                command.verb() == LockCommand.Verb.EXTEND ? renew(command.encode()) : group.propose(command.encode());
         if (command.verb() == LockCommand.Verb.LOCK) {
             host.await(reply, leftNanos);
             if (Thread.currentThread().isInterrupted()) {
@@ -83,12 +85,16 @@ final class LockGroup {
         return decode(command, result(command, reply));
     }
 
-    /** Sends a command without waiting. */
+    /** Sends a command that keeps the lock of a running job, without waiting. */
     CompletableFuture<LockReply> send(LockCommand command) {
         // Turns an exception of the call into a failure of the future.
         return CompletableFuture.completedFuture(command.encode())
-                .thenCompose(group::propose)
+                .thenCompose(this::renew)
                 .thenApply(reply -> decode(command, reply));
+    }
+
+    private CompletableFuture<Bytes> renew(Bytes command) {
+        return LibraryCalls.renew(command, group::propose);
     }
 
     /**

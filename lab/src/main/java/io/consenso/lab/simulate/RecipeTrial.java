@@ -211,7 +211,7 @@ final class RecipeTrial {
         }
     }
 
-    /** Checks that each lock and barrier is used, also by a process whose command queue is almost always full. */
+    /** Checks that each lock and barrier is used, also by a process whose command queue is always full. */
     private void requireProgress() {
         guarantees.enter(Phase.STRICT);
         Map<String, Long> before = new LinkedHashMap<>();

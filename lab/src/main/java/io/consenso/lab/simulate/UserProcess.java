@@ -43,13 +43,6 @@ final class UserProcess {
     private static final int USERS = 4;
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
-    /**
-     * A lease is renewed after a third of its time. In each of these periods, the queue is full except near the end.
-     */
-    private static final long OVERLOAD_PERIOD_NANOS = LEASE.toNanos() / 100 * 78;
-
-    private static final long OVERLOAD_PAUSE_NANOS = LEASE.toNanos() / 100 * 12;
-
     /** Longer than any request timeout of a trial. */
     private static final Duration CHANGE = Duration.ofSeconds(6);
 
@@ -137,10 +130,7 @@ final class UserProcess {
                 clients.stream().map(Coordination::closeAsync).toArray(CompletableFuture[]::new));
     }
 
-    /**
-     * Keeps this replica's queue full with commands of one client, except for a short time near the end of each lease.
-     * Meanwhile another client has a lock, and it must renew its lease in these short times.
-     */
+    /** Keeps this replica's queue full with commands of one client. Meanwhile another client must keep its lock. */
     void flood(Duration duration) {
         Coordination busy = clients.get(0);
         Coordination quiet = clients.get(1);
@@ -149,7 +139,6 @@ final class UserProcess {
             HeldGrant held = HeldGrant.of(hold);
             guarantees.granted(this, "kept", 1, true, askedNanos, held);
             lane.after(duration.toNanos(), () -> guarantees.call(this, "release", LEASE, held.release()));
-            // Both leases were just renewed.
             isFlooded = true;
             long beganNanos = host.nanoTime();
             for (int i = 0; i < RecipeTrial.PENDING_MAX; i++) {
@@ -160,13 +149,8 @@ final class UserProcess {
 
     /** Sends the next command when the previous one is answered, so that the queue stays full. */
     private void flood(Coordination busy, long beganNanos, long lastingNanos) {
-        long passedNanos = host.nanoTime() - beganNanos;
-        if (passedNanos >= lastingNanos) {
+        if (host.nanoTime() - beganNanos >= lastingNanos) {
             isFlooded = false;
-            return;
-        }
-        if (passedNanos % OVERLOAD_PERIOD_NANOS > OVERLOAD_PERIOD_NANOS - OVERLOAD_PAUSE_NANOS) {
-            lane.after(OVERLOAD_PAUSE_NANOS, () -> flood(busy, beganNanos, lastingNanos));
             return;
         }
         CompletableFuture<Void> unused = busy.counter("flood").add(1).handle((sum, failure) -> {

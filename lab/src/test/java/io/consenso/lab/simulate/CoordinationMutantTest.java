@@ -87,11 +87,11 @@ class CoordinationMutantTest {
                     "if (acquire.key().kind() == QueueKind.BARRIER) { leaveBarrier",
                     "if (acquire.key().kind() == QueueKind.UNRECOGNIZED) { leaveBarrier"),
             mutant(
-                    "refused-sign-of-life-repeated-late",
+                    "keep-alive-without-the-reserve",
                     "A busy process does not lose its grants.",
-                    "KeepAlives",
-                    "timer.in(Math.min(CoordinationClient.RETRY_NANOS, lease.lastingNanos() / 10));",
-                    ""),
+                    "GroupAccess",
+                    "command.hasKeepAlive() ?",
+                    "false ?"),
             mutant(
                     "cancellation-does-not-reach-the-request",
                     "A request whose future was cancelled gets no grant.",

@@ -51,6 +51,9 @@ import java.util.random.RandomGenerator;
 public final class Ordering {
     private static final int ENTRIES_IN_FLIGHT_MAX = 2;
 
+    /** Enough for a command that renews a lease. */
+    private static final int RENEWAL_BYTES_MAX = 512;
+
     /** The objects of a waiting block, and the header of its frame. */
     public static final int BLOCK_COST_BYTES = 256;
 
@@ -141,7 +144,7 @@ public final class Ordering {
     void addRemote(CommandBlock block, Runnable release) throws MalformedFrameException {
         Optional<CommandBlock> logged = Optional.empty();
         try {
-            if (remoteBytes < context.options().pendingBytesMax()) {
+            if (remoteBytes < context.options().pendingBytesMax() || mayBeRenewal(block)) {
                 logged = toLog(block, () -> fits(remoteBytes, block));
             }
         } finally {
@@ -156,7 +159,18 @@ public final class Ordering {
     /** If no block of the same origin waits, one of any size fits. */
     private boolean fits(long waitingBytes, CommandBlock block) {
         return waitingBytes == 0
-                || waitingBytes + block.size() <= context.options().pendingBytesMax();
+                || waitingBytes + block.size() <= context.options().pendingBytesMax()
+                || mayBeRenewal(block);
+    }
+
+    /**
+     * The commands of other sessions must not keep a lease from being renewed. A leader cannot read commands, so it takes
+     * each small block whose owner waits for no earlier one. The memory budget still limits them.
+     */
+    private static boolean mayBeRenewal(CommandBlock block) {
+        return block.first() == block.floor()
+                && !block.commands().isEmpty()
+                && block.contentBytes() <= RENEWAL_BYTES_MAX;
     }
 
     /**

@@ -34,6 +34,12 @@ final class Prepaid {
         return true;
     }
 
+    /** Takes the bytes even if the budget has no room. The caller must limit them in another way. */
+    void take(long bytes) {
+        used += bytes;
+        account.acquire(Math.max(0, used - account.heldBytes()));
+    }
+
     void giveBack(long bytes) {
         used -= bytes;
         long spare = account.heldBytes() - used;

@@ -5,6 +5,8 @@ package io.consenso.runtime.internal.request;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.internal.node.BlockedCallbacks;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -39,6 +41,7 @@ public final class Proposals {
     private final int countMax;
     private final long bytesMax;
     private final Prepaid memory;
+    private final RenewalReserve renewals = new RenewalReserve();
     private final Callbacks callbacks;
     private final BlockedCallbacks.Watch watch;
 
@@ -138,7 +141,7 @@ public final class Proposals {
         if (closed.isPresent()) {
             throw closed.get();
         }
-        if (!tryAdmit(command) && !(purge(deadlineNanos) && tryAdmit(command))) {
+        if (!tryAdmit(command) && !(purge(deadlineNanos) && tryAdmit(command)) && !tryReserve(command, future)) {
             throw isFullWith(command)
                     ? new ConsensusException.Overloaded(
                             (tail - head) + " commands of " + bytes + " bytes are unanswered on this replica")
@@ -164,6 +167,14 @@ public final class Proposals {
 
     private boolean tryAdmit(Bytes command) {
         return !isFullWith(command) && memory.tryTake(cost(command));
+    }
+
+    private boolean tryReserve(Bytes command, CompletableFuture<Bytes> future) {
+        boolean isTaken = LibraryCalls.isRenewal(command) && renewals.tryTake(future);
+        if (isTaken) {
+            memory.take(cost(command));
+        }
+        return isTaken;
     }
 
     private static long cost(Bytes command) {

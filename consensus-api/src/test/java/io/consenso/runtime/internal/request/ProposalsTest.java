@@ -9,6 +9,8 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.internal.LengthPrefixed;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.request.LocalRequests.Wake;
 import io.consenso.runtime.internal.wire.CommandBlock;
@@ -16,6 +18,7 @@ import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -222,6 +225,31 @@ final class ProposalsTest {
         for (int i = 0; i < futures.size(); i++) {
             assertThat(futures.get(i).join().toLong()).isEqualTo(i);
         }
+    }
+
+    @Test
+    void aFullQueueTakesALimitedNumberOfRenewalsAndNothingElse() {
+        add(100);
+        assertThatThrownBy(() -> renewWith(Bytes.ofLong(1), Bytes.ofLong(1)))
+                .isInstanceOf(ConsensusException.Overloaded.class);
+        Bytes renewal = Bytes.ofLong(1);
+        for (int i = 0; i < RenewalReserve.PLACES; i++) {
+            renewWith(renewal, renewal);
+        }
+        assertThatThrownBy(() -> renewWith(renewal, renewal)).isInstanceOf(ConsensusException.Overloaded.class);
+
+        proposals.answer(1, Collections.nCopies(100 + RenewalReserve.PLACES, Reply.of(Bytes.EMPTY)));
+        add(100);
+        renewWith(renewal, renewal);
+        assertThat(proposals.count()).isEqualTo(101);
+    }
+
+    private void renewWith(Bytes renewal, Bytes submitted) {
+        CompletableFuture<Bytes> future = new CompletableFuture<>();
+        var unused = LibraryCalls.renew(renewal, command -> {
+            proposals.add(submitted, future, 0, false);
+            return future;
+        });
     }
 
     private List<CompletableFuture<Bytes>> add(int count) {
