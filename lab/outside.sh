@@ -1,4 +1,5 @@
-# Functions for scripts that build a project outside the checkout. Set $root to the checkout, then source this file.
+# Functions for scripts that use other tools, or build a project outside the checkout.
+# Set $root to the checkout, then source this file.
 
 # property NAME: prints a version from the root POM.
 property() {
@@ -63,6 +64,17 @@ from_conda() {
     touch "$prefix/installed"
   fi
   echo "$prefix"
+}
+
+# in_browser NAME SCRIPT PACKAGE...: changes to lab/target/NAME, and puts a script of lab/src/test/js there, with Playwright
+# and these packages of npm.
+in_browser() {
+  if ! command -v chromium >/dev/null || ! command -v npm >/dev/null; then
+    echo "needs Chromium and Node.js 20; on Debian: sudo apt-get install chromium npm" >&2
+    return 1
+  fi
+  mkdir -p "$root/lab/target/$1" && cd "$root/lab/target/$1" && cp "$root/lab/src/test/js/$2" . &&
+    npm install --prefix . --silent --no-audit --ignore-scripts playwright-core@1.64.1 "${@:3}"
 }
 
 # jdk MAJOR: prints the home of such a JDK. Takes it from conda-forge if none is installed.
