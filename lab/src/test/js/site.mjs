@@ -66,7 +66,7 @@ async function searchForIncident(page) {
   await page.getByRole('button', {name: 'Toggle Searchbar'}).click();
   const search = text => page.getByRole('searchbox').fill(text).then(() => page.keyboard.press('End'));
   await search('quorumReads');
-  await page.locator('#mdbook-searchresults a', {hasText: 'Read without the leader'}).waitFor();
+  await page.locator('#mdbook-searchresults a', {hasText: 'PaxosOptions'}).waitFor();
   await search('WARN node-7: the group knows another storage of node-7');
   const first = page.locator('#mdbook-searchresults-outer a').first();
   await page.locator('#incidents a').first().waitFor();

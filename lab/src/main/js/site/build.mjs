@@ -21,6 +21,8 @@ try {
   writeFileSync(join(work, 'incidents.js'), `const INCIDENTS = ${JSON.stringify(incidents)};\n`);
   execFileSync(mdbook, ['build', '--dest-dir', site, work], {stdio: 'inherit', env: {...process.env, MDBOOK_LOG: 'warn'}});
   writeJavadoc(root, work, join(site, 'api'), types);
+  // Pages of the Javadoc name no icon, so browsers ask for this one.
+  copyFileSync(join(site, 'favicon.png'), join(site, 'favicon.ico'));
   const broken = brokenLinks(site, [...pages, 'api/index.html']);
   if (broken.length > 0) throw new Error(`broken links:\n${broken.join('\n')}`);
 } catch (error) {

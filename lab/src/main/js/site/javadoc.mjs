@@ -54,6 +54,7 @@ export function writeJavadoc(root, work, out, types) {
   const options = [
     '-d', out, '-classpath', [...classPath].join(delimiter), '-overview', join(work, 'overview.html'),
     '-encoding', 'UTF-8', '-docencoding', 'UTF-8', '-quiet', '-notimestamp', '--no-platform-links', '-Xdoclint:all,-missing',
+    '-noqualifier', 'java.*',
     '-doctitle', 'Consenso', '-windowtitle', 'Consenso', '-header', '<a href="{@docRoot}/../index.html">Manual</a>',
     ...documented.flatMap(({artifact, sources}) =>
       ['-group', artifact.replace('consensus-', ''), [...new Set(sources.map(({name}) => name))].join(':')]),
@@ -62,4 +63,8 @@ export function writeJavadoc(root, work, out, types) {
   writeFileSync(join(work, 'javadoc.txt'), options.map(option => JSON.stringify(option)).join('\n'));
   const tool = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javadoc') : 'javadoc';
   execFileSync(tool, ['-J-XX:TieredStopAtLevel=1', '-J-XX:+UseSerialGC', `@${join(work, 'javadoc.txt')}`], {stdio: 'inherit'});
+
+  // The style sheet of JDK 17 imports fonts that the tool does not write.
+  const style = join(out, 'stylesheet.css');
+  if (existsSync(style) && !existsSync(join(out, 'resources/fonts'))) writeFileSync(style, read(style).replace(/^@import .*/m, ''));
 }
