@@ -20,6 +20,32 @@ import java.util.Set;
 /**
  * Connects the proposer, the acceptor and the learner of one replica, and passes each message to the part that handles
  * it. As soon as the acceptor promises a higher ballot, the proposer stops acting under its own.
+ *
+ * <p>These rules are easy to get wrong. docs/internals/paxos.md defines their terms.
+ *
+ * <ul>
+ *   <li>A promise comes in parts, and counts only when their ranges cover all slots ({@code Promises.add}).
+ *   <li>A record with the ballot that is being prepared is no evidence. Otherwise a late {@code Prepare} would be
+ *       answered with votes of the leadership that it started ({@code Acceptor.evidence}).
+ *   <li>A vote is also a promise. Otherwise an acceptor could vote at ballot 5 and then at 4 ({@code
+ *       Acceptor.onAccept}).
+ *   <li>A leader proposes only above everything that a promising acceptor knows to be chosen, even if the promise has
+ *       no votes or arrives late. It settles the reported votes before new commands ({@code Preparing.isPrepared},
+ *       {@code Leading.onPromise}).
+ *   <li>A leader whose proposal lost steps down before it sends anything else. Otherwise its watermark would make
+ *       followers take that proposal for chosen. A snapshot has no ballots to compare, so it always ends the leadership
+ *       ({@code PaxosEngine.stepDownOnHigherPromise}).
+ *   <li>The stored watermark is written with or after the records that it covers. Otherwise a record that lost would
+ *       count as chosen after a restart ({@code Node.drainWrite}).
+ *   <li>Learning never lowers the ballot of a record, because a later Q1 may need it as evidence ({@code
+ *       Learner.learn}).
+ *   <li>An acceptor reports an unreadable vote as damaged, and does not omit it. Its promise does not count for this
+ *       slot, but the leader must still settle the slot ({@code Promises.soundAt}).
+ *   <li>A snapshot replaces only the records up to its end. Later records and the promise remain ({@code
+ *       Records.compactTo}).
+ *   <li>The value of a slot never changes within a ballot, so a restart ends the leadership. The stored watermark then
+ *       holds only up to the first hole or damaged record ({@code Recovery}).
+ * </ul>
  */
 final class PaxosEngine implements Engine<Message> {
     private final Node node;

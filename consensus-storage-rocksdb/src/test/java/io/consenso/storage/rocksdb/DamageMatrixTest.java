@@ -38,6 +38,12 @@ import org.junit.jupiter.api.io.TempDir;
  * Damages each kind of record in each way and at several offsets. The storage must then have all data or refuse the
  * damaged part. It must never return data that was not written. The test compares the outcomes with the table in
  * docs/internals/damage-matrix.md.
+ *
+ * <p>A storage can be complete after damage. An older copy of a table, a snapshot or {@code STORAGE} is equal, because
+ * these did not change. An older {@code MARK} is correct, but detects fewer losses, and one of its two slots is
+ * sufficient. RocksDB writes {@code OPTIONS} and {@code IDENTITY} again, does not need the last bytes of {@code
+ * MANIFEST}, and has an empty write-ahead log. Appended bytes are ignored, and the names of the journal's files have no
+ * meaning.
  */
 @Tag("long")
 final class DamageMatrixTest {

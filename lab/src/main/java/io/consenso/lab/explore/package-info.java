@@ -33,6 +33,21 @@
  *       halts if the version rose while it was no member. An empty founder halts if it meets a restored group with
  *       other voters.
  * </ul>
+ *
+ * <p><b>Checks.</b> Apart from these exceptions, each case checks:
+ *
+ * <ul>
+ *   <li>Safety, all the time. Replicas apply the same commands in the same order, each once, and none that was refused.
+ *       No linearizable or lease read misses what a client has seen, and no client gets a reply from another history.
+ *       All replicas count the same storages. No replica halts, and at most 20,000 frames are sent in a second.
+ *   <li>Availability, under the faults that stay to the end. Some replica must serve if a majority of each set of
+ *       voters that may decide runs, can write and is connected without loss.
+ *   <li>Recovery, after all faults. If such a majority exists, every voter that has its disk serves, and the script
+ *       completes. Unless another change is in progress, the group replaces each disk of {@code confirm} and {@code
+ *       replace}. Autopilots without a majority say so in their advice.
+ *   <li>Timers and events, in a sixth of the cases. No timer fires early or twice, and subscribers get every event once
+ *       and in order. If the group serves in the end, all timers fire and the subscribers catch up.
+ * </ul>
  */
 @NullMarked
 package io.consenso.lab.explore;

@@ -61,30 +61,25 @@ class JobQueueTest {
 
     @Test
     void theNewCommandNeedsTheVersion() {
-        // tag::take[]
         try (var jobs = StateMachineDriver.start(Raft.engine(), JobQueue.SCHEMA, HELD_BACK)) {
             jobs.submit(new Submit("mail", "hello", 0));
             assertThatThrownBy(() -> jobs.submit(new Take("mail"))).hasMessageContaining("TOO_EARLY");
             jobs.upgrade(JobQueue.SCHEMA, NEW);
             assertThat(jobs.submit(new Take("mail")).payload()).isEqualTo("hello");
         }
-        // end::take[]
     }
 
     @Test
     void finishRejectsAnUnknownJobFromVersion2On() {
-        // tag::finish[]
         try (var jobs = StateMachineDriver.start(Raft.engine(), JobQueue.SCHEMA, HELD_BACK)) {
             assertThat(jobs.submit(new Finish(7))).isEqualTo(new Done());
             jobs.upgrade(JobQueue.SCHEMA, NEW);
             assertThatThrownBy(() -> jobs.submit(new Finish(7))).hasMessageContaining("NO_JOB");
         }
-        // end::finish[]
     }
 
     @Test
     void oldJobsAreConvertedAndIndexed() {
-        // tag::migration[]
         try (var old = StateMachineDriver.start(Raft.engine(), ReleasedJobQueue.SCHEMA, RELEASED)) {
             old.submit(new Add("mail", "hello"));
             var jobs = old.upgrade(JobQueue.SCHEMA, NEW); // applies the log again, then migrates
@@ -93,7 +88,6 @@ class JobQueueTest {
             assertThat(jobs.submit(new Take("mail"))).isEqualTo(new Found("mail", "hello", 0));
             assertThatThrownBy(() -> jobs.submit(new Take("mail"))).isInstanceOf(Rejected.class);
         }
-        // end::migration[]
     }
 
     // tag::samples[]

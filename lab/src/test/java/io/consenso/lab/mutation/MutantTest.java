@@ -40,6 +40,21 @@ import org.junit.jupiter.api.Test;
  *   <li>The explorer: one family of cases of one script, until a case fails.
  *   <li>A scenario: one existing test of the engine or in {@code tests/runtime}.
  * </ul>
+ *
+ * <p>Trials cannot find the following kinds of bugs, so directed tests cover them:
+ *
+ * <ul>
+ *   <li>slow code, because computing takes no virtual time;
+ *   <li>bugs in real threads and in the transport, because the simulator replaces both;
+ *   <li>failing allocations;
+ *   <li>bugs that need extreme states, such as a gap of millions of entries, or a tiny window and a peer that never
+ *       returns;
+ *   <li>bugs behind options or damaged logs with which a replica refuses to start;
+ *   <li>misleading messages, and bugs in the examples.
+ * </ul>
+ *
+ * <p>One planted bug is not detected. It restores an older snapshot over a newer state, and the log is then applied
+ * again. Only a check of the order of applied entries between two restarts could detect this.
  */
 abstract class MutantTest {
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 150);

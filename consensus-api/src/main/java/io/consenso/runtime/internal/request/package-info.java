@@ -24,6 +24,12 @@
  *
  * <p>A replica that restores a fetched snapshot skips entries, so it takes its replies from the sessions in the
  * snapshot. A command that was sent fails with {@code OutcomeUnknown} if its reply or its session is not there.
+ *
+ * <p>Each {@code FORWARD} frame has a block: consecutive commands of the follower's session, with the sequence number
+ * of the first one. It also has the floor of the session, the number below which the follower needs no reply. {@code
+ * Sessions} skips the commands after a gap above the floor, and the follower sends them again from there. So it is
+ * always safe to repeat a command. The request that opens a session is safe to repeat too, because it contains a random
+ * number.
  */
 @NullMarked
 package io.consenso.runtime.internal.request;

@@ -1,6 +1,65 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Runs each state machine of a Spring Boot application as a replicated group; see {@link io.consenso.spring.boot.ReplicatedGroup}. */
+/**
+ * Runs each state machine of a Spring Boot application as a replicated group; see {@link
+ * io.consenso.spring.boot.ReplicatedGroup}.
+ *
+ * <p>The manual lists the beans and properties. These are the rules for rarer cases.
+ *
+ * <h2>Beans</h2>
+ *
+ * <ul>
+ *   <li>To wrap a state machine, make only the wrapper a bean, and keep the name of the group with
+ *       {@code @ReplicatedGroup}. For a {@code TypedGroup}, add a {@code Schema} bean with the same annotation.
+ *   <li>In a hierarchy of contexts, only one may have the starter's auto-configuration and the state machines. Its
+ *       children can inject the beans.
+ *   <li>To add a group in an auto-configuration, use {@code @Bean(defaultCandidate = false)}. Then only a qualifier
+ *       selects its beans.
+ * </ul>
+ *
+ * <h2>Settings</h2>
+ *
+ * <p>The local replica refuses to start on a cloud platform that Boot detects, such as Kubernetes, and with the profile
+ * {@code prod} or {@code production}. It also refuses if a setting seems to describe members, such as {@code
+ * app.consenso.members} or {@code CONSENSO_PEERS}. The property {@code consenso.local} overrides these rules.
+ *
+ * <p>A time without a unit is in milliseconds. It must be 0 or at least 100; for {@code election-timeout} 50, for
+ * {@code autopilot.interval} 10, and for {@code session-ttl} and {@code replica.snapshot-interval} 1000. With
+ * {@code @InMemoryConsenso} or a replica that {@code local: true} allows, a shorter one only causes a warning.
+ *
+ * <p>You may have variables and prefixes of your own. They are accepted if a placeholder such as {@code
+ * ${CONSENSO_DATA_DIR}} uses them, or if the key that they resemble has their value. Names such as {@code
+ * CONSENSO_CLIENT_ID} and {@code consensus.request-timeout} only cause a warning. The variables of the {@code consenso}
+ * command, and those that Kubernetes sets for a service, cause none.
+ *
+ * <p>If the line after a list of members in a properties file looks like a member, the start fails, or only logs a
+ * warning if the list looks complete. The start also fails if one source has both a value and numbered items for the
+ * list.
+ *
+ * <h2>SSL bundles</h2>
+ *
+ * <ul>
+ *   <li>With {@code reload-on-update}, new connections use changed files after Boot's quiet period, 10 s by default.
+ *   <li>In a bundle under {@code spring.ssl.bundle.jks}, {@code key.alias} selects one of several keys, and {@code
+ *       key.password} opens it.
+ *   <li>If the members have {@code tls.anonymous-clients: true}, the bundle of a client needs only a truststore.
+ *   <li>The {@code options} and the {@code protocol} of a bundle do not apply, because connections always use TLS 1.3.
+ * </ul>
+ *
+ * <h2>Shutdown</h2>
+ *
+ * <p>When the context closes, {@code Coordination} releases its locks and roles within 3 s. If a thread still holds or
+ * awaits a lock of the {@code LockRegistry} after 3 s, all locks stay until the lease ends. Each of these waits gets at
+ * most a third of {@code shutdown-timeout}.
+ *
+ * <p>If a context is stopped but not closed, as Boot 4 does between tests, the replicas keep running.
+ *
+ * <h2>Health</h2>
+ *
+ * <p>The probes for liveness and readiness follow {@code ApplicationAvailability}; if you have your own bean of that
+ * type, add {@code consenso} to their health groups. {@code management.health.consenso.enabled} turns the endpoint
+ * {@code /actuator/health/consenso} on or off. By default, it follows {@code management.health.defaults.enabled}.
+ */
 @NullMarked
 package io.consenso.spring.boot;
 

@@ -16,6 +16,9 @@
  *       interrupted, so open channels throw. With {@code Trial.inDirectory}, one member restarts before its first
  *       snapshot.
  * </ul>
+ *
+ * <p>With one seed in 16 (7, 23 and so on), the simulated storages advise at random to compact the logs, and {@code
+ * trailingEntries} has its default.
  */
 @NullMarked
 package io.consenso.testkit.trial.internal.load;
