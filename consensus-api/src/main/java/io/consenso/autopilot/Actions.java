@@ -23,6 +23,7 @@ final class Actions {
     private final Replica replica;
     private final String name;
     private final AutopilotOptions options;
+    private final Runnable onEnd;
     private Optional<Attempt> last = Optional.empty();
 
     /** The last attempt of each step that is still possible. */
@@ -42,7 +43,9 @@ final class Actions {
         }
     }
 
-    Actions(Replica replica, String name, AutopilotOptions options) {
+    /** @param onEnd runs when a step has succeeded or failed */
+    Actions(Replica replica, String name, AutopilotOptions options, Runnable onEnd) {
+        this.onEnd = onEnd;
         this.replica = replica;
         this.name = name;
         this.options = options;
@@ -89,6 +92,7 @@ final class Actions {
         Attempt attempt = new Attempt(index, nowNanos, begin(step), failureOf(step));
         attempts.put(step, attempt);
         last = Optional.of(attempt);
+        var unused = attempt.failure().thenRun(onEnd);
     }
 
     private static boolean isOwn(Step step, Status status) {

@@ -8,7 +8,6 @@ import io.consenso.Standing;
 import io.consenso.Status;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
-import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * voter without its data. If a step is refused, such as the addition of an old build, the leader goes on with the other
  * steps. These times hold for the default interval.
  *
+ * <p>While nothing changes, the autopilot rests. The resting autopilots of a node share one timer, and one question to each
+ * other process per interval.
+ *
  * <p>Thread-safe.
  */
 public final class Autopilot implements AutoCloseable {
@@ -56,15 +57,21 @@ public final class Autopilot implements AutoCloseable {
     private final Survey survey;
     private final Actions actions;
     private final Host.Lane lane;
+    private final NodeWatch watch;
+    private final NodeWatch.Watched watched;
+    private final Rounds rounds;
+    private final Resting resting;
+    private final long startNanos;
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
     /** Present from the first call of {@link #close} on. */
     private volatile Optional<Departure> departure = Optional.empty();
 
-    // Lane only.
-    private @Nullable Membership members;
-    private boolean wasMember;
-    private long membersSinceNanos;
+    /** The result of the last {@link #look}. */
+    private volatile @Nullable Local seen;
+
+    /** What this process knows without its peers. */
+    private record Local(Report report, Wanted wanted, Membership members, Optional<PeerId> leader) {}
 
     private Autopilot(Replica replica, WantedMembers wanted, AutopilotOptions options) {
         this.replica = replica;
@@ -73,10 +80,21 @@ public final class Autopilot implements AutoCloseable {
         self = node.self();
         host = node.host();
         name = replica.group() + "/" + self;
-        reader = new WantedReader(name, wanted, node, options);
-        survey = new Survey(node, replica.group(), this::report);
-        actions = new Actions(replica, name, options);
+        startNanos = host.nanoTime();
         lane = host.lane(name + "-autopilot");
+        rounds = new Rounds(name, host, lane, options, new Work());
+        watch = NodeChannel.acquire(node, options);
+        watched = new NodeWatch.Watched(replica.group(), this::look, rounds::onNews);
+        reader = watch.sources().acquire(name, wanted);
+        survey = new Survey(
+                node,
+                replica.group(),
+                options,
+                this::report,
+                rounds,
+                watch.channel().isSubscribed());
+        actions = new Actions(replica, name, options, rounds::onNews);
+        resting = new Resting(watch, watched, survey, options);
     }
 
     /** Does the same as {@link #start(Replica.Builder, WantedMembers, AutopilotOptions)} with the default options. */
@@ -96,20 +114,13 @@ public final class Autopilot implements AutoCloseable {
             throws IOException {
         Objects.requireNonNull(wanted);
         Objects.requireNonNull(options);
-        CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        Replica started = replica.joinOrFound()
-                .listener(new ReplicaListener() {
-                    @Override
-                    public void onClosed() {
-                        closed.complete(true);
-                    }
-                })
-                .start();
-        return Surroundings.callOnPlatformThread(started.node().host(), () -> steer(started, wanted, options, closed));
+        ReplicaEvents events = new ReplicaEvents();
+        Replica started = replica.joinOrFound().listener(events).start();
+        return Surroundings.callOnPlatformThread(started.node().host(), () -> steer(started, wanted, options, events));
     }
 
     private static Autopilot steer(
-            Replica started, WantedMembers wanted, AutopilotOptions options, CompletableFuture<Boolean> closed) {
+            Replica started, WantedMembers wanted, AutopilotOptions options, ReplicaEvents events) {
         Autopilot autopilot = new Autopilot(started, wanted, options);
         try {
             autopilot.survey.start();
@@ -118,9 +129,10 @@ public final class Autopilot implements AutoCloseable {
             started.close();
             throw e;
         }
-        autopilot.reader.start();
-        new Repetition(autopilot.name, autopilot.lane, options.interval(), autopilot::decideOrExplain).start();
-        var unused = closed.thenRun(autopilot::stop);
+        autopilot.reader.follow(autopilot.watched.onNews());
+        autopilot.watch.add(autopilot.watched);
+        events.follow(autopilot.rounds::onNews, autopilot::stop);
+        autopilot.rounds.onNews();
         return autopilot;
     }
 
@@ -130,58 +142,31 @@ public final class Autopilot implements AutoCloseable {
     }
 
     private Report report() {
+        return look(replica.status()).report().withAdvice(replica.advice());
+    }
+
+    private void look() {
+        look(replica.status());
+    }
+
+    /** Every report comes from here, so a peer that has one learns when it is outdated. Any thread. */
+    private Local look(Status status) {
         Optional<String> refusal = options.mayFound()
                 ? survey.firstWithGroup()
                         .map(peer -> "has met a group at " + peer
                                 + "; start the members of that group, restore a backup, or restart it to begin empty")
                 : Optional.of(
                         "may not found one; start the members that have the data, restore a backup, or, if the group is new, allow founding");
-        return Report.of(
-                replica,
-                reader.get(),
-                refusal,
-                departure.filter(Departure::stopsSoon).isPresent());
-    }
-
-    private void decideOrExplain() {
-        try {
-            decide();
-        } catch (RuntimeException e) {
-            replica.advise(Optional.of("the autopilot has failed (" + e
-                    + "); the log has the stack trace. If this lasts, change the members by hand"));
-            throw e;
+        Wanted wanted = reader.get(startNanos);
+        boolean stopsSoon = departure.filter(Departure::stopsSoon).isPresent();
+        Report report = Report.of(replica, status, wanted, refusal, stopsSoon);
+        Local local = new Local(report, wanted, status.membership(), status.leader());
+        if (!local.equals(seen)) {
+            seen = local;
+            watch.channel().changes().add(replica.group());
+            rounds.onNews();
         }
-    }
-
-    private void decide() {
-        long nowNanos = host.nanoTime();
-        Report own = report();
-        Status status = replica.status();
-        Situation now = situation(own, status.membership(), nowNanos);
-        if (own.health().isLive()) {
-            List<Step> steps = own.phase() == Standing.Phase.MEMBER
-                    ? new Steering(now, status.leader(), options.settleNanos()).next()
-                    : List.of(new Entering(now).next());
-            actions.take(steps, status, nowNanos);
-        }
-        replica.setAwaitsFounding(own.health().isLive() && new Entering(now).awaitsFounding());
-        departure.ifPresent(Departure::check);
-        survey.ask(contacts(now), nowNanos);
-    }
-
-    private Situation situation(Report own, Membership current, long nowNanos) {
-        // A founder has these members before the others have bound their storages to them.
-        boolean isMember = own.phase() == Standing.Phase.MEMBER;
-        if (!current.equals(members) || isMember != wasMember) {
-            members = current;
-            wasMember = isMember;
-            membersSinceNanos = host.nanoTime();
-        }
-        SortedMap<PeerId, Answer> answers = survey.answersSince(nowNanos - options.freshNanos());
-        answers.put(self, new Answer(own, nowNanos));
-        Set<PeerId> heard =
-                survey.answersSince(nowNanos - options.patienceNanos()).keySet();
-        return new Situation(self, reader.get(), current, membersSinceNanos, answers, heard, survey.firstWithGroup());
+        return local;
     }
 
     private Set<PeerId> contacts(Situation now) {
@@ -231,6 +216,7 @@ public final class Autopilot implements AutoCloseable {
         if (isStopped.get()) {
             begun.end();
         }
+        rounds.onNews();
         return begun;
     }
 
@@ -243,7 +229,99 @@ public final class Autopilot implements AutoCloseable {
     }
 
     private void closeLanes() {
-        reader.close();
         lane.close();
+        reader.unfollow(watched.onNews());
+        watch.sources().release(reader);
+        watch.release(watched);
+    }
+
+    /** Lane only. */
+    private final class Work implements Rounds.Work {
+        private @Nullable Status observed;
+        private long observedAtNanos;
+        private @Nullable Membership members;
+        private boolean wasMember;
+        private long membersSinceNanos;
+
+        /** Empty if the last round could not decide. */
+        private Optional<List<Step>> decided = Optional.empty();
+
+        @Override
+        public Situation observe() {
+            long nowNanos = host.nanoTime();
+            Status status = replica.status();
+            Local local = look(status);
+            observed = status;
+            observedAtNanos = nowNanos;
+            // A founder has these members before the others have bound their storages to them.
+            boolean isMember = local.report().phase() == Standing.Phase.MEMBER;
+            if (!local.members().equals(members) || isMember != wasMember) {
+                members = local.members();
+                wasMember = isMember;
+                membersSinceNanos = host.nanoTime();
+            }
+            departure.ifPresent(Departure::check);
+            SortedMap<PeerId, Answer> answers = survey.answersSince(nowNanos - options.freshNanos());
+            answers.put(self, new Answer(local.report(), nowNanos));
+            Set<PeerId> heard = survey.heardSince(nowNanos - options.patienceNanos());
+            return new Situation(
+                    self, local.wanted(), local.members(), membersSinceNanos, answers, heard, survey.firstWithGroup());
+        }
+
+        @Override
+        public boolean isAnswered() {
+            return survey.isAnswered();
+        }
+
+        @Override
+        public void decide(Situation now) {
+            decided = Optional.empty();
+            // After a rest, a peer without a recent answer need not be silent.
+            if (now.answers().keySet().containsAll(survey.heardSince(observedAtNanos - options.freshNanos()))) {
+                decided = Optional.of(takeStepsOrExplain(now, Objects.requireNonNull(observed)));
+            }
+        }
+
+        private List<Step> takeStepsOrExplain(Situation now, Status status) {
+            try {
+                return takeSteps(now, status);
+            } catch (RuntimeException e) {
+                replica.advise(Optional.of("the autopilot has failed (" + e
+                        + "); the log has the stack trace. If this lasts, change the members by hand"));
+                throw e;
+            }
+        }
+
+        private List<Step> takeSteps(Situation now, Status status) {
+            boolean isLive = now.own().health().isLive();
+            List<Step> steps = List.of();
+            if (isLive) {
+                steps = now.own().phase() == Standing.Phase.MEMBER
+                        ? new Steering(now, status.leader(), options.settleNanos()).next()
+                        : List.of(new Entering(now).next());
+                actions.take(steps, status, observedAtNanos);
+            }
+            replica.setAwaitsFounding(isLive && new Entering(now).awaitsFounding());
+            return steps;
+        }
+
+        @Override
+        public void ask(Situation now) {
+            Set<PeerId> peers = contacts(now);
+            resting.follow(now, peers, host.nanoTime());
+            survey.ask(peers, watch::isOverloaded, host.nanoTime());
+        }
+
+        @Override
+        public boolean tryRest(Situation now, long newsAtNanos) {
+            return departure.isEmpty()
+                    && decided.isPresent()
+                    && resting.tryBegin(now, decided.get(), newsAtNanos, observedAtNanos);
+        }
+
+        @Override
+        public void wake() {
+            resting.end();
+        }
     }
 }

@@ -26,7 +26,7 @@ final class Departure {
     private final Survey survey;
     private final AutopilotOptions options;
     private final long beganNanos;
-    private final CompletableFuture<Wanted> read;
+    private final CompletableFuture<Boolean> read;
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
     private volatile boolean isLeaving;
 
@@ -72,7 +72,7 @@ final class Departure {
 
     /** Ends the wait if it has no more purpose. */
     void check() {
-        Wanted wanted = reader.get();
+        Wanted wanted = reader.get(beganNanos);
         if (isLeaving && (wanted.members().isEmpty() || wanted.contains(self) || !isNeeded())) {
             end();
         }

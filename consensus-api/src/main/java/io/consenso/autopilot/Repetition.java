@@ -17,19 +17,29 @@ record Repetition(String name, Host.Lane lane, Duration interval, Runnable task)
 
     private void run() {
         try {
-            task.run();
-        } catch (RuntimeException | VirtualMachineError e) {
-            LOG.error("{}: the autopilot has failed, and tries again", name, e);
+            attempt(name, task);
         } finally {
-            schedule();
+            after(lane, interval.toNanos(), this::run);
         }
     }
 
-    private void schedule() {
+    /** Runs the task. Returns false if it has failed, which is logged. */
+    static boolean attempt(String name, Runnable task) {
         try {
-            lane.after(interval.toNanos(), this::run);
+            task.run();
+            return true;
+        } catch (RuntimeException | VirtualMachineError e) {
+            LOG.error("{}: the autopilot has failed, and tries again", name, e);
+            return false;
+        }
+    }
+
+    /** Runs the task after the delay, or at once if there is no memory for a timer. */
+    static void after(Host.Lane lane, long delayNanos, Runnable task) {
+        try {
+            lane.after(delayNanos, task);
         } catch (OutOfMemoryError e) {
-            lane.defer(this::run);
+            lane.defer(task);
         }
     }
 }

@@ -43,8 +43,9 @@ record Report(
         Optional<String> advice,
         boolean stopsSoon) {
 
-    static Report of(Replica replica, Wanted wanted, Optional<String> refusesFounding, boolean stopsSoon) {
-        Status status = replica.status();
+    /** Returns a report without advice. */
+    static Report of(
+            Replica replica, Status status, Wanted wanted, Optional<String> refusesFounding, boolean stopsSoon) {
         Membership members = status.membership();
         boolean isCommitted = members.index() <= status.commitIndex();
         boolean leadsSettled = status.role() == Role.LEADER && members.change().isEmpty() && isCommitted;
@@ -58,8 +59,27 @@ record Report(
                 refusesFounding,
                 isCommitted ? members.index() : 0,
                 leadsSettled ? members.members().keySet() : Set.of(),
-                replica.advice(),
+                Optional.empty(),
                 stopsSoon);
+    }
+
+    Report withAdvice(Optional<String> text) {
+        return new Report(
+                standing,
+                identity,
+                isWitness,
+                health,
+                wanted,
+                refusesFounding,
+                membersIndex,
+                ledMembers,
+                text,
+                stopsSoon);
+    }
+
+    /** Ignores the advice. No step depends on it, and two processes that quote each other would never come to rest. */
+    boolean saysTheSameAs(Report other) {
+        return withAdvice(other.advice).equals(other);
     }
 
     Phase phase() {

@@ -11,6 +11,7 @@ import io.consenso.autopilot.proto.Inquiry;
 import io.consenso.runtime.AutopilotChannel;
 import io.consenso.runtime.Node;
 import io.consenso.spi.Frame;
+import io.consenso.spi.Host;
 import io.consenso.spi.Transport;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -29,51 +33,94 @@ final class Survey implements Transport.Receiver {
     private static final Logger LOG = ForeignText.logger(Survey.class);
     private static final int FRAME_BYTES_MAX = 256 << 10;
 
-    /** For how many rounds of own questions a question of a peer is remembered. */
-    private static final int ASKER_ROUNDS = 6;
-
     private final Transport transport;
     private final AutopilotChannel channel;
     private final long asker;
     private final Supplier<Report> own;
+    private final Host host;
+    private final AutopilotOptions options;
+    private final Rounds rounds;
+    private final boolean answersPolls;
 
     // Guarded by this.
     private final Map<PeerId, Answer> answers = new TreeMap<>();
-    private final Map<PeerId, Integer> askers = new TreeMap<>();
+    private final Set<PeerId> pollable = new HashSet<>();
+
+    /** When each peer was last asked. */
+    private final Map<PeerId, Long> sentAtNanos = new TreeMap<>();
+
+    /** When each peer last asked. */
+    private final Map<PeerId, Long> askers = new TreeMap<>();
+
+    /** The last poll that each peer answered before the end of a rest. */
+    private final Map<PeerId, Long> expected = new TreeMap<>();
+
     private final Set<PeerId> onReserved = new HashSet<>();
     private Set<PeerId> asked = Set.of();
+    private long askedAtNanos;
     private Optional<PeerId> firstWithGroup = Optional.empty();
     private boolean isInvalidLogged;
 
-    Survey(Node node, String group, Supplier<Report> own) {
+    Survey(
+            Node node,
+            String group,
+            AutopilotOptions options,
+            Supplier<Report> own,
+            Rounds rounds,
+            boolean answersPolls) {
+        this.options = options;
         this.own = own;
+        this.rounds = rounds;
+        this.answersPolls = answersPolls;
+        host = node.host();
         transport = node.transport();
         channel = new AutopilotChannel(transport, group);
-        asker = node.host().random().nextLong();
+        asker = host.random().nextLong();
     }
 
     void start() {
         channel.subscribe(this, (from, frame) -> receive(from, frame, true));
     }
 
-    /** Asks these peers, and forgets the others. */
-    void ask(Set<PeerId> peers, long nowNanos) {
+    /**
+     * Asks these peers, and forgets the others. A peer that is overloaded is asked only when the last question to it has
+     * expired. Otherwise thousands of groups could keep all answers too old to count, and so keep each other awake.
+     */
+    void ask(Set<PeerId> peers, Predicate<PeerId> isOverloaded, long nowNanos) {
         Set<PeerId> moved;
         synchronized (this) {
             asked = peers;
+            askedAtNanos = nowNanos;
             onReserved.retainAll(peers);
             moved = Set.copyOf(onReserved);
             answers.keySet().retainAll(peers);
-            askers.replaceAll((peer, rounds) -> rounds - 1);
-            askers.values().removeIf(rounds -> rounds == 0);
+            expected.keySet().retainAll(peers);
+            pollable.retainAll(peers);
+            sentAtNanos.keySet().retainAll(peers);
+            askers.values().removeIf(nanos -> nowNanos - nanos >= options.freshNanos());
         }
         Frame question = frame(Inquiry.newBuilder().setAsker(asker).setAskedAtNanos(nowNanos));
         boolean isTaken = channel.isTaken();
-        peers.forEach(peer -> transport.send(channel.name(isTaken || moved.contains(peer)), peer, question));
+        for (PeerId peer : peers) {
+            if (noteQuestion(peer, isOverloaded.test(peer), nowNanos)) {
+                transport.send(channel.name(isTaken || moved.contains(peer)), peer, question);
+            }
+        }
+    }
+
+    /** Returns false if the question must be left out. */
+    private synchronized boolean noteQuestion(PeerId peer, boolean isOverloaded, long nowNanos) {
+        Long before = sentAtNanos.get(peer);
+        boolean isDue = !isOverloaded || before == null || nowNanos - before >= options.freshNanos();
+        if (isDue) {
+            sentAtNanos.put(peer, nowNanos);
+        }
+        return isDue;
     }
 
     private Frame frame(Inquiry.Builder inquiry) {
-        return Frame.of(Bytes.wrap(inquiry.setState(own.get().encode()).build().toByteArray()));
+        inquiry.setState(own.get().encode()).setAnswersPolls(answersPolls);
+        return Frame.of(Bytes.wrap(inquiry.build().toByteArray()));
     }
 
     @Override
@@ -92,13 +139,18 @@ final class Survey implements Transport.Receiver {
             if (report.hasGroup() && firstWithGroup().isEmpty() && own.get().phase() != Phase.FOUNDING) {
                 meetGroup(from);
             }
-            note(from, inquiry, report);
+            boolean isNews = note(from, inquiry, report);
             if (!inquiry.getAnswer()) {
                 noteChannel(from, isReserved);
                 transport.send(
                         channel.name(isReserved),
                         from,
                         frame(inquiry.toBuilder().setAnswer(true)));
+            }
+            if (isNews) {
+                rounds.onNews();
+            } else if (inquiry.getAnswer()) {
+                rounds.onAnswer();
             }
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             logOnce(from, e);
@@ -118,17 +170,25 @@ final class Survey implements Transport.Receiver {
         firstWithGroup = firstWithGroup.or(() -> Optional.of(from));
     }
 
-    private synchronized void note(PeerId from, Inquiry inquiry, Report report) {
+    /** Returns whether a peer that is asked says something else than in its last answer. */
+    private synchronized boolean note(PeerId from, Inquiry inquiry, Report report) {
         boolean hasRoom = askers.size() < WantedReader.MEMBERS_MAX || askers.containsKey(from);
         if (!inquiry.getAnswer() && report.standing().founders().isPresent() && hasRoom) {
-            askers.put(from, ASKER_ROUNDS);
+            askers.put(from, host.nanoTime());
         }
-        if (inquiry.getAnswer() && inquiry.getAsker() == asker && asked.contains(from)) {
-            answers.merge(
-                    from,
-                    new Answer(report, inquiry.getAskedAtNanos()),
-                    (known, arrived) -> arrived.askedAtNanos() - known.askedAtNanos() > 0 ? arrived : known);
+        Answer known = answers.get(from);
+        if (!asked.contains(from) || (inquiry.getAnswer() && !isNewer(inquiry, known))) {
+            return false;
         }
+        if (inquiry.getAnswer()) {
+            answers.put(from, new Answer(report, inquiry.getAskedAtNanos()));
+        }
+        boolean isOtherBuild = inquiry.getAnswersPolls() ? pollable.add(from) : pollable.remove(from);
+        return isOtherBuild || known == null || !known.report().saysTheSameAs(report);
+    }
+
+    private boolean isNewer(Inquiry answer, @Nullable Answer known) {
+        return answer.getAsker() == asker && (known == null || answer.getAskedAtNanos() - known.askedAtNanos() > 0);
     }
 
     private synchronized void logOnce(PeerId from, Exception reason) {
@@ -143,6 +203,39 @@ final class Survey implements Transport.Receiver {
         SortedMap<PeerId, Answer> recent = new TreeMap<>(answers);
         recent.values().removeIf(answer -> answer.askedAtNanos() - nanos < 0);
         return recent;
+    }
+
+    /** Returns the peers that have answered a question or, before the end of a rest, a poll from this time or later. */
+    synchronized Set<PeerId> heardSince(long nanos) {
+        Set<PeerId> heard = new TreeSet<>(answersSince(nanos).keySet());
+        expected.forEach((peer, polledAtNanos) -> {
+            if (polledAtNanos - nanos >= 0) {
+                heard.add(peer);
+            }
+        });
+        return heard;
+    }
+
+    /** Counts the peer as heard at this time, although it was not asked. */
+    synchronized void expect(PeerId peer, long polledAtNanos) {
+        expected.put(peer, polledAtNanos);
+    }
+
+    /** Returns whether all peers have answered the last question. */
+    synchronized boolean isAnswered() {
+        return answersSince(askedAtNanos).keySet().containsAll(asked);
+    }
+
+    /** Makes any frame of the other peers news. */
+    synchronized void forgetAllBut(Set<PeerId> peers) {
+        answers.keySet().retainAll(peers);
+    }
+
+    /** Returns those of the peers whose build answers polls, according to their last frame. */
+    synchronized Set<PeerId> answeringPolls(Set<PeerId> peers) {
+        Set<PeerId> those = new TreeSet<>(peers);
+        those.retainAll(pollable);
+        return those;
     }
 
     /** Returns the peers that have asked lately, and belong to a group or found one. */

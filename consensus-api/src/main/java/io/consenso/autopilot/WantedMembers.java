@@ -17,7 +17,8 @@ import java.util.OptionalInt;
 public interface WantedMembers {
     /**
      * Returns the id and the address of each wanted member. Called about twice per second, by one thread at a time. It may
-     * block. While it throws or returns no member, the autopilot changes nothing.
+     * block. While it throws or returns no member, the autopilot changes nothing. The autopilots of a node that have this
+     * source and the same interval share its results.
      */
     Map<PeerId, String> read() throws IOException;
 

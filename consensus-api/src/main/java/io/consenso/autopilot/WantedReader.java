@@ -7,35 +7,51 @@ import io.consenso.PeerId;
 import io.consenso.runtime.Node;
 import io.consenso.spi.Host;
 import io.consenso.spi.Transport;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the wanted members on a lane of its own, because the source may block, and gives their addresses to the transport.
- * Thread-safe.
+ * Reads one source of wanted members for the autopilots that share it, and gives their addresses to the transport. It has a
+ * lane of its own, because the source may block. Thread-safe.
  */
 final class WantedReader {
     static final int MEMBERS_MAX = 100;
 
-    private final String name;
+    private static final long QUICK_NANOS = Duration.ofMillis(1).toNanos();
+
     private final WantedMembers source;
     private final Transport transport;
     private final Host host;
     private final AutopilotOptions options;
     private final Host.Lane lane;
+    private final List<Runnable> followers = new CopyOnWriteArrayList<>();
     private volatile Reading last;
+    private volatile boolean isQuick;
+
+    /** A copy of the last result. For an immutable map, that is the map itself. Only the thread that reads uses it. */
+    private Map<PeerId, String> lastResult = Map.of();
+
+    // Guarded by this.
+    private boolean isReading;
+    private boolean isClosed;
+
+    /** Completes after the next read that begins. */
+    private @Nullable CompletableFuture<Boolean> requested;
 
     /** @param sinceNanos since when the source has returned the same */
     private record Reading(
             SortedMap<PeerId, String> members, Optional<String> failure, long sinceNanos, long atNanos) {}
 
     WantedReader(String name, WantedMembers source, Node node, AutopilotOptions options) {
-        this.name = name;
         this.source = source;
         this.options = options;
         transport = node.transport();
@@ -45,31 +61,131 @@ final class WantedReader {
         last = new Reading(Collections.emptySortedMap(), Optional.of("the source has not answered yet"), now, now);
     }
 
-    void start() {
-        new Repetition(name, lane, options.interval(), this::read).start();
+    /** Runs the task when the list changes, and when it has settled. */
+    void follow(Runnable onChange) {
+        followers.add(onChange);
+        var unused = readNow();
+        Repetition.after(lane, options.settleNanos(), () -> readThen(onChange));
+    }
+
+    void unfollow(Runnable onChange) {
+        followers.remove(onChange);
+    }
+
+    private void readThen(Runnable task) {
+        var unused = readNow().thenRun(task);
+    }
+
+    private void tellFollowers() {
+        followers.forEach(Runnable::run);
     }
 
     /** Returns a future that completes after a read that begins after this call. */
-    CompletableFuture<Wanted> readNow() {
-        CompletableFuture<Wanted> result = new CompletableFuture<>();
-        lane.defer(() -> {
-            read();
-            result.complete(get());
-        });
+    CompletableFuture<Boolean> readNow() {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        synchronized (this) {
+            if (requested != null) {
+                return requested;
+            }
+            requested = result;
+        }
+        lane.defer(this::readIfRequested);
         return result;
     }
 
-    private void read() {
+    private void readIfRequested() {
+        if (isRequested()) {
+            read();
+        }
+    }
+
+    private synchronized boolean isRequested() {
+        return requested != null;
+    }
+
+    /** Returns whether the last read has ended, and has not blocked. */
+    boolean isQuick() {
+        return isQuick;
+    }
+
+    /** Reads on the lane of this source, unless a read is in progress. */
+    void readApart() {
+        synchronized (this) {
+            if (isReading) {
+                return;
+            }
+        }
+        var unused = readNow();
+    }
+
+    /** Reads on the calling thread, unless a read is in progress. */
+    void read() {
+        CompletableFuture<Boolean> result;
+        synchronized (this) {
+            if (isReading || isClosed) {
+                return;
+            }
+            isReading = true;
+            result = requested;
+            requested = null;
+        }
+        try {
+            update();
+        } finally {
+            if (endRead()) {
+                lane.defer(this::readIfRequested);
+            }
+            if (result != null) {
+                result.complete(true);
+            }
+        }
+    }
+
+    /** Returns whether another read was requested meanwhile. */
+    private synchronized boolean endRead() {
+        isReading = false;
+        return requested != null;
+    }
+
+    private void update() {
         Reading before = last;
+        isQuick = false;
         // The result may be as old as the call, if the source blocks or the process is paused.
         long began = host.nanoTime();
+        Reading after = next(before, began);
+        last = after;
+        isQuick = host.nanoTime() - began < QUICK_NANOS;
+        if (!after.failure().equals(before.failure()) || !after.members().equals(before.members())) {
+            tellFollowers();
+            settle(after);
+        }
+    }
+
+    /** Skips the extra read if the source has changed again, so that such reads cause no further ones. */
+    private void settle(Reading changed) {
+        Repetition.after(lane, options.settleNanos(), () -> {
+            if (last.failure().isEmpty() && last.sinceNanos() == changed.sinceNanos()) {
+                readThen(this::tellFollowers);
+            }
+        });
+    }
+
+    private Reading next(Reading before, long began) {
         try {
-            SortedMap<PeerId, String> members = checked(source.read());
+            Map<PeerId, String> read = source.read();
+            boolean wasValid = before.failure().isEmpty();
+            SortedMap<PeerId, String> members = before.members();
+            if (!wasValid || !lastResult.equals(read)) {
+                lastResult = Map.copyOf(read);
+                members = checked(lastResult);
+            }
+            if (wasValid && members.equals(before.members())) {
+                return new Reading(before.members(), Optional.empty(), before.sinceNanos(), began);
+            }
             connect(members, before);
-            boolean isSame = before.failure().isEmpty() && members.equals(before.members());
-            last = new Reading(members, Optional.empty(), isSame ? before.sinceNanos() : host.nanoTime(), began);
+            return new Reading(members, Optional.empty(), host.nanoTime(), began);
         } catch (Throwable e) {
-            last = new Reading(before.members(), Optional.of(ForeignText.reason(e)), began, began);
+            return new Reading(before.members(), Optional.of(ForeignText.reason(e)), began, began);
         }
     }
 
@@ -95,16 +211,21 @@ final class WantedReader {
         });
     }
 
-    Wanted get() {
+    /** @param startNanos no list counts as older. An autopilot that starts must give an existing group time to reach it */
+    Wanted get(long startNanos) {
         Reading reading = last;
         boolean hangs = host.nanoTime() - reading.atNanos() > options.patienceNanos();
         Optional<String> failure = hangs ? Optional.of("the source does not answer") : reading.failure();
-        boolean isSettled = failure.isEmpty() && reading.atNanos() - reading.sinceNanos() >= options.settleNanos();
+        long sameNanos = Math.min(reading.atNanos() - reading.sinceNanos(), reading.atNanos() - startNanos);
+        boolean isSettled = failure.isEmpty() && sameNanos >= options.settleNanos();
         return new Wanted(reading.members(), failure, isSettled);
     }
 
     /** Does not wait for a source that blocks. */
     void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
         lane.close(0);
     }
 }

@@ -15,6 +15,9 @@ import java.util.WeakHashMap;
  */
 @Internal
 public final class AutopilotChannel {
+    /** Carries the polls of all autopilots of a process. No group has this name, and it names no channel of a group. */
+    public static final String OF_NODES = Transport.TO_CLIENT + Transport.FROM_CLIENT + "autopilot";
+
     private static final String USUAL = "autopilot/";
 
     /** No group has such a name, and a transport takes no such frame from a client. */

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import io.consenso.Bytes;
 import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.AutopilotChannel;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.Transport;
@@ -25,7 +26,9 @@ record EngineLabels<M>(EngineFactory.Codec<M> codec, Function<? super M, String>
 
     @Override
     public String label(String group, Bytes frame) {
-        if (group.startsWith(Transport.FROM_CLIENT)) {
+        if (group.equals(AutopilotChannel.OF_NODES)) {
+            return "Poll";
+        } else if (group.startsWith(Transport.FROM_CLIENT)) {
             return "ClientRequest";
         } else if (group.startsWith(Transport.TO_CLIENT)) {
             return "ClientReply";

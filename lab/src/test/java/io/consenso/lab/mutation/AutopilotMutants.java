@@ -10,12 +10,13 @@ final class AutopilotMutants {
     private static final String FOUNDING = "AutopilotFoundingTest#";
     private static final String STEERING = "AutopilotSteeringTest#";
     private static final String LEAVING = "AutopilotLeavingTest#";
+    private static final String RESTING = "AutopilotRestingTest#";
     private static final String REPAIR = "AutopilotRepairTest#";
 
     private AutopilotMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofFounding(), ofBackups(), ofBinding(), ofRemovals(), ofWaiting(), ofLeaving())
+        return Stream.of(ofFounding(), ofBackups(), ofBinding(), ofRemovals(), ofWaiting(), ofResting(), ofLeaving())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -239,6 +240,31 @@ final class AutopilotMutants {
                                 "|| isOfEarlierGroup(peer, report)",
                                 "")
                         .foundBy(REPAIR + "aGroupWithoutAnIdDoesNotAddAProcessOfAnEarlierGroup"));
+    }
+
+    private static List<Mutant> ofResting() {
+        return List.of(
+                // It has no scenario, so it shows that the autopilots of the trial rest.
+                mutant(
+                        "rests-for-ever",
+                        "News ends a rest.",
+                        "Rounds",
+                        "if (isResting && !hasNews.get()) {",
+                        "if (isResting) {"),
+                mutant(
+                                "change-stays-unknown-to-polls",
+                                "A peer that rests learns each change of a report from its polls.",
+                                "Autopilot",
+                                "watch.channel().changes().add(replica.group());",
+                                "")
+                        .foundBy(RESTING + "noticesAHaltedPeerWhoseQuestionsAreLost"),
+                mutant(
+                                "rest-counts-as-silence",
+                                "After a rest, a peer that has not answered yet is not silent.",
+                                "Autopilot",
+                                "resting.end();",
+                                "")
+                        .foundBy(RESTING + "decidesNothingAfterARestUntilThePeersHaveAnswered"));
     }
 
     private static List<Mutant> ofLeaving() {

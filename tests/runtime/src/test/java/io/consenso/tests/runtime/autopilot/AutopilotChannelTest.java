@@ -94,6 +94,6 @@ class AutopilotChannelTest extends PilotedTest {
         boot(1, 2, 3);
         awaitVoters(1, 2, 3);
 
-        assertThat(channels).containsExactly(NAME, GROUP);
+        assertThat(channels).containsExactly(NAME, GROUP, "reply/client/autopilot");
     }
 }

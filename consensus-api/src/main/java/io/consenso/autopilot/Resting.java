@@ -1,0 +1,83 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides whether an autopilot may rest. That is so if further rounds would change nothing, and the {@link NodeWatch} would
+ * report each change that a round could find. One thread at a time.
+ *
+ * <p>A poll never counts as an answer. After a rest, the autopilot decides only when each peer has answered again, or has
+ * been silent for as long as without the rest.
+ */
+final class Resting {
+    private final NodeWatch watch;
+    private final NodeWatch.Watched watched;
+    private final Survey survey;
+    private final AutopilotOptions options;
+
+    private Set<PeerId> contacts = Set.of();
+    private Set<PeerId> polled = Set.of();
+    private Set<PeerId> answering = Set.of();
+
+    /** Since when the same peers are polled, and the same ones answer. */
+    private long sameSinceNanos;
+
+    Resting(NodeWatch watch, NodeWatch.Watched watched, Survey survey, AutopilotOptions options) {
+        this.watch = watch;
+        this.watched = watched;
+        this.survey = survey;
+        this.options = options;
+    }
+
+    /** Call it before each question to these peers. */
+    void follow(Situation now, Set<PeerId> peers, long nowNanos) {
+        Set<PeerId> pollable = watch.channel().isSubscribed() ? survey.answeringPolls(peers) : Set.of();
+        if (!peers.equals(contacts)
+                || !pollable.equals(polled)
+                || !now.answers().keySet().equals(answering)) {
+            watch.follow(watched, pollable);
+            contacts = peers;
+            polled = pollable;
+            answering = Set.copyOf(now.answers().keySet());
+            sameSinceNanos = nowNanos;
+        }
+    }
+
+    /**
+     * Returns whether the autopilot rests from now on.
+     *
+     * @param steps what it has decided in this situation
+     */
+    boolean tryBegin(Situation now, List<Step> steps, long newsAtNanos, long nowNanos) {
+        long calmNanos = Math.min(nowNanos - newsAtNanos, nowNanos - sameSinceNanos);
+        boolean isWatched = polled.equals(contacts)
+                && now.answers().keySet().equals(answering)
+                && now.answers().values().stream().allMatch(answer -> nowNanos - answer.askedAtNanos() < calmNanos)
+                && contacts.stream().allMatch(peer -> watch.isAnswering(peer) == answering.contains(peer));
+        boolean mayRest = isWatched && now.own().phase() == Phase.MEMBER && isFinal(steps, calmNanos);
+        if (mayRest) {
+            survey.forgetAllBut(answering);
+        }
+        return mayRest;
+    }
+
+    /** The mere passing of time can end a wait. */
+    private boolean isFinal(List<Step> steps, long calmNanos) {
+        return steps.equals(List.of(new Step.Rest()))
+                ? calmNanos >= options.settleNanos()
+                : calmNanos >= options.patienceNanos() && steps.stream().allMatch(Step.Wait.class::isInstance);
+    }
+
+    void end() {
+        for (PeerId peer : polled) {
+            if (answering.contains(peer)) {
+                watch.answeredAtNanos(peer).ifPresent(nanos -> survey.expect(peer, nanos));
+            }
+        }
+    }
+}

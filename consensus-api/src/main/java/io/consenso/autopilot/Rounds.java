@@ -1,0 +1,175 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.spi.Host;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Tells an autopilot when to ask its peers, when to decide, and when to rest.
+ *
+ * <p>It asks and decides once per interval. <em>News</em> is any sign that this process or a peer has changed. After news,
+ * it asks at once, and decides as soon as all have answered. Without news for some time, it may rest: it then has no timer
+ * and sends no question until the next news. The {@link NodeWatch} makes sure that each change becomes news.
+ *
+ * <p>The methods are thread-safe. The rounds run on the lane.
+ */
+final class Rounds {
+    /** The shortest pause between two questions is this part of the interval. */
+    private static final int QUESTIONS_PER_INTERVAL_MAX = 16;
+
+    private static final long DELAY_NANOS_MIN = 1_000;
+
+    private final String name;
+    private final Host host;
+    private final Host.Lane lane;
+    private final long intervalNanos;
+    private final long pauseNanos;
+    private final Work work;
+    private final AtomicBoolean hasNews = new AtomicBoolean();
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+
+    /** Whether the last news has not led to a decision yet. */
+    private volatile boolean isUndecided;
+
+    // Lane only.
+    private boolean isResting;
+    private boolean mustAsk;
+    private long newsAtNanos;
+    private long askedAtNanos;
+    private long tickAtNanos;
+    private OptionalLong timerAtNanos = OptionalLong.empty();
+
+    /** What a round can do. Lane only. */
+    interface Work {
+        /** Returns what this process knows, and reports news about it. */
+        Situation observe();
+
+        /** Returns whether all peers have answered the last question. */
+        boolean isAnswered();
+
+        void decide(Situation now);
+
+        void ask(Situation now);
+
+        /** Returns whether the autopilot rests from now on. Called after a decision. */
+        boolean tryRest(Situation now, long newsAtNanos);
+
+        void wake();
+    }
+
+    Rounds(String name, Host host, Host.Lane lane, AutopilotOptions options, Work work) {
+        this.name = name;
+        this.host = host;
+        this.lane = lane;
+        this.work = work;
+        intervalNanos = options.interval().toNanos();
+        pauseNanos = intervalNanos / QUESTIONS_PER_INTERVAL_MAX;
+        newsAtNanos = host.nanoTime();
+        askedAtNanos = newsAtNanos - intervalNanos;
+        tickAtNanos = newsAtNanos;
+    }
+
+    /** Starts a round that asks all peers. The first call starts the rounds. */
+    void onNews() {
+        hasNews.set(true);
+        queue();
+    }
+
+    /** Reports an answer that says the same as the previous one. */
+    void onAnswer() {
+        if (isUndecided) {
+            queue();
+        }
+    }
+
+    private void queue() {
+        if (isQueued.compareAndSet(false, true)) {
+            try {
+                lane.defer(this::runQueued);
+            } catch (OutOfMemoryError e) {
+                isQueued.set(false);
+                throw e;
+            }
+        }
+    }
+
+    private void runQueued() {
+        isQueued.set(false);
+        run();
+    }
+
+    private void run() {
+        boolean hasRun = false;
+        try {
+            hasRun = Repetition.attempt(name, this::round);
+        } finally {
+            if (!isResting) {
+                setTimer(hasRun ? delayNanos() : intervalNanos);
+            }
+        }
+    }
+
+    private void round() {
+        if (isResting && !hasNews.get()) {
+            return;
+        }
+        boolean wakes = isResting;
+        if (wakes) {
+            isResting = false;
+            tickAtNanos = host.nanoTime() + intervalNanos;
+            work.wake();
+        }
+        Situation now = work.observe();
+        long nowNanos = host.nanoTime();
+        if (hasNews.getAndSet(false)) {
+            newsAtNanos = nowNanos;
+            mustAsk = true;
+            isUndecided = true;
+        }
+        boolean isTick = nowNanos - tickAtNanos >= 0;
+        if (isTick) {
+            tickAtNanos = nowNanos + intervalNanos;
+            if (nowNanos - newsAtNanos >= intervalNanos) {
+                isUndecided = false;
+            }
+            work.decide(now);
+            isResting = work.tryRest(now, newsAtNanos);
+        } else if (isUndecided && !mustAsk && work.isAnswered()) {
+            isUndecided = false;
+            // The last answer may have arrived a moment ago.
+            work.decide(work.observe());
+        }
+        if (!isResting && (isTick || wakes || (mustAsk && mayAskEarly(nowNanos)))) {
+            mustAsk = false;
+            askedAtNanos = nowNanos;
+            work.ask(now);
+        }
+    }
+
+    /** Further questions would only add to the load of a peer that is late. */
+    private boolean mayAskEarly(long nowNanos) {
+        return nowNanos - askedAtNanos >= pauseNanos && work.isAnswered();
+    }
+
+    /** One change is often followed by another without an event, as when a new member becomes ready. */
+    private long delayNanos() {
+        long nowNanos = host.nanoTime();
+        long untilTick = Math.max(DELAY_NANOS_MIN, tickAtNanos - nowNanos);
+        return Math.min(untilTick, Math.max(pauseNanos, nowNanos - newsAtNanos));
+    }
+
+    private void setTimer(long delayNanos) {
+        OptionalLong at = OptionalLong.of(host.nanoTime() + delayNanos);
+        if (timerAtNanos.isEmpty() || at.getAsLong() - timerAtNanos.getAsLong() < 0) {
+            Repetition.after(lane, delayNanos, () -> {
+                if (timerAtNanos.equals(at)) {
+                    timerAtNanos = OptionalLong.empty();
+                    run();
+                }
+            });
+            timerAtNanos = at;
+        }
+    }
+}
