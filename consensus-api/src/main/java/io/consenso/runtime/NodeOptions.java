@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,10 +25,12 @@ public final class NodeOptions {
 
     private final long memoryBytesMax;
     private final int connectionsMax;
+    private final OptionalLong snapshotBytesPerSecond;
 
     private NodeOptions(Builder set) {
         memoryBytesMax = set.memoryBytesMax;
         connectionsMax = set.connectionsMax;
+        snapshotBytesPerSecond = set.snapshotBytesPerSecond;
     }
 
     /** Returns a builder with the defaults. */
@@ -42,7 +45,9 @@ public final class NodeOptions {
 
     /** Returns a builder that starts with these settings. */
     public Builder toBuilder() {
-        return new Builder(memoryBytesMax, connectionsMax);
+        Builder builder = new Builder(memoryBytesMax, connectionsMax);
+        builder.snapshotBytesPerSecond = snapshotBytesPerSecond;
+        return builder;
     }
 
     public long memoryBytesMax() {
@@ -51,6 +56,10 @@ public final class NodeOptions {
 
     public int connectionsMax() {
         return connectionsMax;
+    }
+
+    public OptionalLong snapshotBytesPerSecond() {
+        return snapshotBytesPerSecond;
     }
 
     static int connectionsFor(long filesMax) {
@@ -72,6 +81,7 @@ public final class NodeOptions {
     public static final class Builder {
         private long memoryBytesMax;
         private int connectionsMax;
+        private OptionalLong snapshotBytesPerSecond = OptionalLong.empty();
 
         private Builder(long memoryBytesMax, int connectionsMax) {
             this.memoryBytesMax = memoryBytesMax;
@@ -98,6 +108,16 @@ public final class NodeOptions {
             return this;
         }
 
+        /**
+         * Sets how fast all replicas of the node together send snapshots and backups, in bytes per second. The groups that
+         * send get equal shares. {@link ReplicaOptions.Builder#snapshotBytesPerSecond} also holds for each of them.
+         * Default: no limit.
+         */
+        public Builder snapshotBytesPerSecond(long bytes) {
+            snapshotBytesPerSecond = OptionalLong.of(bytes);
+            return this;
+        }
+
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public NodeOptions build() {
             if (memoryBytesMax < MEMORY_BYTES_MIN) {
@@ -105,6 +125,10 @@ public final class NodeOptions {
             }
             if (connectionsMax <= 0) {
                 throw new IllegalArgumentException("connectionsMax must be positive, is " + connectionsMax);
+            }
+            if (snapshotBytesPerSecond.orElse(1) <= 0) {
+                throw new IllegalArgumentException(
+                        "snapshotBytesPerSecond must be positive, is " + snapshotBytesPerSecond.getAsLong());
             }
             return new NodeOptions(this);
         }

@@ -7,6 +7,8 @@ import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -15,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param cachedBytes the size of the log entries that all groups keep in memory
  * @param awakeGroups the number of replicas that do not sleep
+ * @param snapshotBandwidth the limit for the snapshots that all groups send, if there is one
  */
 public record NodeResources(
         AddressBook addresses,
@@ -25,9 +28,20 @@ public record NodeResources(
         ClientMemory clientMemory,
         OptionMemory optionMemory,
         AtomicLong cachedBytes,
-        AtomicInteger awakeGroups) {
+        AtomicInteger awakeGroups,
+        Optional<SharedBandwidth> snapshotBandwidth) {
     public static NodeResources of(
             AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget) {
+        return of(addresses, storage, host, log, budget, OptionalLong.empty());
+    }
+
+    public static NodeResources of(
+            AddressBook addresses,
+            Storage storage,
+            Host host,
+            LogLane log,
+            MemoryBudget budget,
+            OptionalLong snapshotBytesPerSecond) {
         return new NodeResources(
                 addresses,
                 storage,
@@ -37,7 +51,10 @@ public record NodeResources(
                 new ClientMemory(budget),
                 new OptionMemory(budget),
                 new AtomicLong(),
-                new AtomicInteger());
+                new AtomicInteger(),
+                snapshotBytesPerSecond.isPresent()
+                        ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
+                        : Optional.empty());
     }
 
     public PeerId self() {

@@ -7,6 +7,8 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.node.SharedBandwidth;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.Sender;
@@ -50,6 +52,7 @@ public final class SnapshotServer {
     private final Host.Lane lane;
     private final int chunkBytesMax;
     private final long bytesPerSecond;
+    private final Optional<WaitingChunks> waiting;
     private final Sender sender;
     private final Supplier<Progress> progress;
     private final Supplier<? extends Future<?>> newSnapshot;
@@ -61,25 +64,30 @@ public final class SnapshotServer {
 
     private record Served(long index, boolean isFetching, long atNanos) {}
 
+    private record Requested(PeerId by, SnapshotRequest request) {}
+
     /**
      * @param newSnapshot takes a new snapshot to replace a damaged one
      */
     SnapshotServer(
-            String name,
+            ReplicaContext context,
             IntactSnapshots store,
-            Host host,
             Host.Lane lane,
-            ReplicaOptions options,
             Sender sender,
             Supplier<Progress> progress,
             Supplier<? extends Future<?>> newSnapshot) {
-        this.name = name;
+        name = context.name();
         this.store = store;
-        this.host = host;
+        host = context.host();
         this.lane = lane;
+        ReplicaOptions options = context.options();
         bytesPerSecond = options.snapshotBytesPerSecond();
+        Optional<SharedBandwidth> ofNode = context.node().snapshotBandwidth();
+        waiting = ofNode.map(bandwidth -> new WaitingChunks(bandwidth, lane));
+        long lowerLimit = Math.min(
+                bytesPerSecond, ofNode.map(SharedBandwidth::bytesPerSecond).orElse(Long.MAX_VALUE));
         // The peer must receive something before it repeats its requests.
-        chunkBytesMax = (int) Math.min(options.snapshotChunkBytes(), bytesPerSecond / CHUNKS_PER_SECOND_MIN + 1);
+        chunkBytesMax = (int) Math.min(options.snapshotChunkBytes(), lowerLimit / CHUNKS_PER_SECOND_MIN + 1);
         nextAtNanos = host.nanoTime();
         this.sender = sender;
         this.progress = progress;
@@ -118,21 +126,40 @@ public final class SnapshotServer {
 
     /** Sends a chunk to a member. Runs the task when the chunk goes to the transport. */
     public void onRequest(PeerId from, SnapshotRequest request, Runnable whenSent) {
-        onRequest(from, request, (chunk, data) -> {
+        schedule(from, request, new Requested(from, request), (chunk, data) -> {
             whenSent.run();
             sender.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(chunk), data));
         });
     }
 
-    /** Reads a chunk as soon as the limit allows it. Any thread. */
-    public synchronized void onRequest(PeerId from, SnapshotRequest request, BiConsumer<SnapshotChunk, Bytes> reply) {
+    /** Reads a chunk as soon as the limits allow it. Any thread. */
+    public void onRequest(PeerId from, SnapshotRequest request, BiConsumer<SnapshotChunk, Bytes> reply) {
+        schedule(from, request, new Object(), reply);
+    }
+
+    /** @param key is equal for a request and its repetitions */
+    private synchronized void schedule(
+            PeerId from, SnapshotRequest request, Object key, BiConsumer<SnapshotChunk, Bytes> reply) {
         long now = host.nanoTime();
         long delay = Math.max(0, nextAtNanos - now);
         nextAtNanos = now + delay + Math.min(chunkBytesMax, request.getBytesMax()) * 1_000_000_000L / bytesPerSecond;
         if (delay < DELAY_NANOS_MIN) {
-            lane.execute(() -> serve(from, request, reply));
+            lane.execute(() -> share(from, request, key, reply));
         } else {
-            lane.after(delay, () -> serve(from, request, reply));
+            lane.after(delay, () -> share(from, request, key, reply));
+        }
+    }
+
+    /**
+     * Waits for the bandwidth of the node, which can take long if many groups send. A repeated request gets an answer
+     * without data. So the peer goes on waiting, and no chunk is sent twice.
+     */
+    private void share(PeerId from, SnapshotRequest request, Object key, BiConsumer<SnapshotChunk, Bytes> reply) {
+        int bytes = Math.min(chunkBytesMax, request.getBytesMax());
+        if (waiting.isEmpty() || bytes <= 0) {
+            serve(from, request, reply);
+        } else if (!waiting.get().add(key, bytes, () -> serve(from, request, reply))) {
+            serve(from, request.toBuilder().setBytesMax(0).build(), reply);
         }
     }
 

@@ -51,14 +51,7 @@ public record Snapshots(
                 store,
                 new SnapshotWriter(context, store, writing, events::mayReplaceSnapshot),
                 new SnapshotServer(
-                        context.name(),
-                        store,
-                        host,
-                        transferring,
-                        context.options(),
-                        frames::sendToAnyStorage,
-                        events::progress,
-                        events::replace),
+                        context, store, transferring, frames::sendToAnyStorage, events::progress, events::replace),
                 new SnapshotTransfer(
                         context,
                         kind,

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -56,7 +57,8 @@ final class OptionTables {
             entry("no kinds", Set.of()),
             entry("any kind", FaultKind.CRASH),
             entry("its own", FaultOptions.everything(1).weights().get(FaultKind.CRASH)));
-    private static final List<Object> NOTHING = List.of(Optional.empty(), OptionalDouble.empty(), List.of());
+    private static final List<Object> NOTHING =
+            List.of(Optional.empty(), OptionalDouble.empty(), OptionalLong.empty(), List.of());
 
     private OptionTables() {}
 
