@@ -32,6 +32,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public List<String> groups() {
+        return storage.groups();
+    }
+
+    @Override
     public Log log(String group) {
         return storage.log(group);
     }

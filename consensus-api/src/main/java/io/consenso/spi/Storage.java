@@ -28,6 +28,16 @@ public interface Storage extends Closeable {
     long storageId();
 
     /**
+     * Returns the sorted names of the groups that have a log or a snapshot, without removed ones. A group that was only
+     * read may be among them. Partitions need this method.
+     *
+     * @throws UnsupportedOperationException by default
+     */
+    default List<String> groups() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot list its groups");
+    }
+
+    /**
      * Returns the log of the group, always the same object. Creates it if the group is new, which may need a synced
      * write. Throws {@link java.io.UncheckedIOException} if the log cannot be read or created.
      */

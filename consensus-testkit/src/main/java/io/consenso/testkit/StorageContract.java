@@ -202,7 +202,7 @@ public abstract class StorageContract extends StorageFixture {
         storage().reuseGroup("never there", () -> Bytes.ofUtf8("ignored"));
         assertThat(storage().log("g").hardState()).contains(Bytes.ofUtf8("old"));
         assertThat(storage().log("never there").hardState()).isEmpty();
-        assumeTrue(reusesGroups());
+        assumeTrue(overrides("reuseGroup"));
         for (String state : List.of("second", "third")) {
             storage().removeGroup("g");
             storage().reuseGroup("g", () -> Bytes.ofUtf8(state));
@@ -216,9 +216,31 @@ public abstract class StorageContract extends StorageFixture {
         }
     }
 
-    private boolean reusesGroups() throws IOException {
+    /** A storage that keeps the default of {@link Storage#groups} skips this test. */
+    @Test
+    void listsTheGroupsThatItHas() throws IOException {
+        assumeTrue(listsGroups());
+        assertThat(storage().groups()).isEmpty();
+        storage().write(List.of(new GroupBatch("h", hardState("h")), new GroupBatch("g", put(entry(1, 1, "g")))));
+        nowAndAfterReopen(s -> assertThat(s.groups()).containsExactly("g", "h"));
+        assumeTrue(overrides("reuseGroup"));
+        storage().removeGroup("g");
+        nowAndAfterReopen(s -> assertThat(s.groups()).containsExactly("h"));
+        storage().reuseGroup("g", () -> Bytes.ofUtf8("again"));
+        nowAndAfterReopen(s -> assertThat(s.groups()).containsExactly("g", "h"));
+    }
+
+    private boolean listsGroups() throws IOException {
+        try {
+            return storage().groups() != null;
+        } catch (UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    private boolean overrides(String name) throws IOException {
         return Arrays.stream(storage().getClass().getMethods())
-                .anyMatch(method -> method.getName().equals("reuseGroup") && !method.isDefault());
+                .anyMatch(method -> method.getName().equals(name) && !method.isDefault());
     }
 
     @Test

@@ -97,6 +97,7 @@ public final class ReadOnlyStorage implements Storage {
     }
 
     /** Returns the names of the groups, sorted. */
+    @Override
     public List<String> groups() {
         return List.copyOf(groups.keySet());
     }

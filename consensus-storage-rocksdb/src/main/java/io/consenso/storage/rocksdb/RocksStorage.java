@@ -263,6 +263,7 @@ public final class RocksStorage implements Storage {
     }
 
     /** Returns the names of the groups, sorted. */
+    @Override
     public List<String> groups() {
         return groups.names();
     }

@@ -356,6 +356,14 @@ public final class SimulatedDisk {
         return storageId;
     }
 
+    List<String> groups() {
+        return Stream.concat(logs.keySet().stream(), snapshots.keySet().stream())
+                .filter(group -> !isRemoved(group))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     MemoryLog log(String group) {
         return logs.computeIfAbsent(group, key -> new MemoryLog());
     }

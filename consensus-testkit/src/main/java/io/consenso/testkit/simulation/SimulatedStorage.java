@@ -47,6 +47,12 @@ final class SimulatedStorage implements Storage {
     }
 
     @Override
+    public List<String> groups() {
+        requireOpen();
+        return disk.groups();
+    }
+
+    @Override
     public Log log(String group) {
         requirePresent(group);
         if (damage.isPresent()) {

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
 /** A storage on the heap. Only a state machine that keeps its state in files gets a temporary directory. Thread-safe. */
@@ -32,6 +33,14 @@ public final class MemoryStorage implements Storage {
     @Override
     public long storageId() {
         return id;
+    }
+
+    @Override
+    public List<String> groups() {
+        return Stream.concat(logs.keySet().stream(), snapshots.keySet().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     @Override
