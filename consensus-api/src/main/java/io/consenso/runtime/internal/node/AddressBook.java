@@ -23,6 +23,7 @@ public final class AddressBook {
     private final PeerId self;
     private final Transport transport;
     private final SilentPeers silent = new SilentPeers();
+    private final ClientAccess clients;
 
     // Guarded by this.
     private final Map<PeerId, PeerAddress> peers = new HashMap<>();
@@ -33,10 +34,16 @@ public final class AddressBook {
     public AddressBook(PeerId self, Transport transport) {
         this.self = self;
         this.transport = transport;
+        clients = new ClientAccess(self, transport);
     }
 
     public PeerId self() {
         return self;
+    }
+
+    /** Returns how clients reach the replicas of this node. */
+    public ClientAccess clients() {
+        return clients;
     }
 
     Transport transport() {

@@ -43,7 +43,6 @@ import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.SnapshotStore;
-import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -210,7 +209,7 @@ final class ReplicaAssembly {
                 ? Optional.of(new ClientServer(
                         context, served, loop, requests.remote(), snapshots.server(), members, admission))
                 : Optional.empty();
-        clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
+        clients.ifPresent(server -> context.node().addresses().clients().serve(context.group(), server));
         lane.wake(Reason.DUTY, Place.HERE);
         apply.start();
         snapshots.start();
@@ -262,7 +261,7 @@ final class ReplicaAssembly {
     void stop(long handOverUntilNanos) {
         long left = Math.max(0, handOverUntilNanos - context.host().nanoTime());
         context.host().await(loop.resign(), left);
-        context.transport().unsubscribe(Transport.FROM_CLIENT + context.group());
+        context.node().addresses().clients().stopServing(context.group());
         // Before the snapshot, so that the peers learn of the stop at once, and the log is not compacted.
         loop.close();
         virtualCallers.close(loop.fault().map(context::haltedFault).orElseGet(ReplicaContext::closedFault));

@@ -18,7 +18,6 @@ import io.consenso.runtime.proto.ClientResults;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.OpenedSession;
 import io.consenso.spi.Frame;
-import io.consenso.spi.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -270,7 +269,6 @@ public final class RemoteSessions {
 
     public void send(PeerId client, ClientReply.Builder reply, Frame value) {
         context.identity().get().map(IdentityCodec::encode).ifPresent(reply::setIdentity);
-        context.transport()
-                .send(Transport.TO_CLIENT + context.group(), client, ReplyFrame.encode(reply.build(), value));
+        context.node().addresses().clients().reply(context.group(), client, ReplyFrame.encode(reply.build(), value));
     }
 }

@@ -1,0 +1,104 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.Internal;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.NodeResources;
+import io.consenso.spi.Log;
+import io.consenso.spi.Storage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What the partitions need of a node, besides its replicas. Thread-safe. */
+@Internal
+public final class NodeAccess {
+    /** The runtime's hard state has no such field, so tools take a record for a group without data. */
+    private static final int RECORD_FIELD = 2047;
+
+    private static final long WRITE_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
+    private final NodeResources resources;
+
+    public NodeAccess(Node node) {
+        resources = node.resources();
+    }
+
+    /** Returns {@link Storage#groups}. The names of records are among them. */
+    public List<String> storedGroups() {
+        return resources.storage().groups();
+    }
+
+    /** Returns the content of a record, if it was ever written. Changes nothing. */
+    public Optional<Bytes> readRecord(String name) throws IOException {
+        Optional<Bytes> stored =
+                storedGroups().contains(name) ? resources.storage().log(name).hardState() : Optional.empty();
+        if (stored.isEmpty()) {
+            return Optional.empty();
+        }
+        return UnknownFieldSet.parseFrom(stored.get().toArray())
+                .getField(RECORD_FIELD)
+                .getLengthDelimitedList()
+                .stream()
+                .findFirst()
+                .map(content -> Bytes.wrap(content.toByteArray()));
+    }
+
+    /**
+     * Replaces a record, which is stored as the hard state of a group without a replica. Returns when it is durable.
+     *
+     * @throws IOException if the write fails or takes 30 s. It may still take effect
+     */
+    public void writeRecord(String name, Bytes content) throws IOException {
+        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(ByteString.copyFrom(content.asByteBuffer()))
+                .build();
+        Bytes hardState = Bytes.wrap(UnknownFieldSet.newBuilder()
+                .addField(RECORD_FIELD, field)
+                .build()
+                .toByteArray());
+        resources.storage().reuseGroup(name, () -> hardState);
+        CompletableFuture<Optional<Throwable>> written = new CompletableFuture<>();
+        Log.Batch batch = new Log.Batch(Optional.of(hardState), OptionalLong.empty(), List.of(), Optional.empty());
+        resources
+                .log()
+                .write(
+                        name,
+                        batch,
+                        true,
+                        () -> written.complete(Optional.empty()),
+                        failure -> written.complete(Optional.of(failure)));
+        resources.host().awaitUninterruptibly(written, WRITE_NANOS_MAX);
+        Optional<Throwable> failure =
+                written.isDone() ? written.join() : Optional.of(new IOException("the disk hangs or is full"));
+        if (failure.isPresent()) {
+            throw new IOException("cannot write '" + name + "': " + ForeignText.reason(failure.get()), failure.get());
+        }
+    }
+
+    /** Lets the next replica of the group ignore the clients that fail this test. Null withdraws the test. */
+    public void restrictClients(String group, @Nullable Predicate<PeerId> isServed) {
+        resources.addresses().clients().restrict(group, isServed);
+    }
+
+    /** Passes a frame of a client in this process to the replica of the group, if there is one. Never blocks. */
+    public void sendToReplica(String group, Bytes frame) {
+        resources.addresses().clients().request(group, frame);
+    }
+
+    /** Sets what gets the replies to {@link #sendToReplica}. It must only queue them. Null drops them. */
+    public void receiveFromReplica(String group, @Nullable Consumer<Bytes> client) {
+        resources.addresses().clients().setOwnClient(group, client);
+    }
+}
