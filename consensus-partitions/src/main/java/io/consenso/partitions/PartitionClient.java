@@ -1,0 +1,115 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions;
+
+import io.consenso.Bytes;
+import io.consenso.GroupCalls;
+import io.consenso.MappedFuture;
+import io.consenso.ReadMode;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.partitions.internal.base.Channel;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.route.OwnReplicas;
+import io.consenso.partitions.internal.route.Router;
+import io.consenso.spi.Host;
+import io.consenso.spi.ProtobufVersion;
+import io.consenso.spi.Surroundings;
+import io.consenso.spi.Transport;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Calls partitions from a process that holds none. The nodes need {@code ReplicaOptions.servesClients}.
+ *
+ * <pre>{@code
+ * try (Transport transport = NettyTransport.client("10.0.0.1:7000");
+ *         PartitionClient orders = PartitionClient.open(transport, "orders")) {
+ *     orders.of("customer-7").propose(command).get();
+ * }
+ * }</pre>
+ *
+ * <p>The first calls wait until a node has told the number of partitions, for at most one request timeout more. Like a {@link
+ * Client}, it stays with the first history of each partition: after a restore, open a new one. Thread-safe.
+ */
+public final class PartitionClient implements PartitionCalls, AutoCloseable {
+    private final Host host;
+    private final Channel channel;
+    private final Router router;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    private PartitionClient(Transport transport, Names names, ClientOptions options, Host host) {
+        this.host = host;
+        channel = new Channel(transport, host.lane(names.set() + "-partitions"), names, false);
+        router = new Router(channel, host, options, 0, OwnReplicas.NONE);
+    }
+
+    /**
+     * Returns a client without waiting for a connection. The transport must know at least one node.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalStateException if these partitions, or a client of them, are open on the transport
+     */
+    public static PartitionClient open(Transport transport, String name) {
+        return open(transport, name, ClientOptions.defaults());
+    }
+
+    /** Returns a client with these limits, which hold for each partition. */
+    public static PartitionClient open(Transport transport, String name, ClientOptions options) {
+        return open(transport, name, options, Host.system());
+    }
+
+    /** Returns a client that uses this source of time, randomness and threads. */
+    public static PartitionClient open(Transport transport, String name, ClientOptions options, Host host) {
+        Objects.requireNonNull(transport);
+        Objects.requireNonNull(options);
+        Names names = new Names(name);
+        ProtobufVersion.require();
+        return Surroundings.callOnPlatformThread(
+                host, () -> new PartitionClient(transport, names, options, host).listen());
+    }
+
+    private PartitionClient listen() {
+        try {
+            channel.listenToNodes(router);
+            return this;
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    @Override
+    public GroupCalls of(Bytes key) {
+        return router.of(key);
+    }
+
+    @Override
+    public GroupCalls partition(int number) {
+        return router.partition(number);
+    }
+
+    @Override
+    public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
+        return router.queryAll(query, mode);
+    }
+
+    @Override
+    public CompletableFuture<Placement> placement() {
+        return MappedFuture.of(router.placement(), picture -> new Placement(channel.names(), picture));
+    }
+
+    /** Does what {@link Client#close} does, for all partitions and within about six seconds. Does not close the transport. */
+    @Override
+    public void close() {
+        if (isClosed.compareAndSet(false, true)) {
+            Surroundings.runOnPlatformThread(host, () -> {
+                router.close();
+                channel.close();
+                channel.lane().close();
+            });
+        }
+    }
+}

@@ -1,0 +1,312 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.GroupCalls;
+import io.consenso.Health;
+import io.consenso.MappedFuture;
+import io.consenso.ReadMode;
+import io.consenso.ReplicatedState;
+import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.autopilot.WantedMembers;
+import io.consenso.client.Client;
+import io.consenso.engine.EngineFactory;
+import io.consenso.partitions.internal.base.Layouts;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.node.Application;
+import io.consenso.partitions.internal.node.PartitionNode;
+import io.consenso.partitions.proto.Layout;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Surroundings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state that is divided into a fixed number of groups, each with its copies on some of the nodes. Start it in the same way
+ * on every process and at every start.
+ *
+ * <pre>{@code
+ * Partitions orders = Partitions.builder("orders")
+ *         .partitions(64)
+ *         .engine(Raft.engine())
+ *         .stateMachine(partition -> new Orders())
+ *         .start(node, wantedMembers);
+ * orders.of("customer-7").propose(command);
+ * }</pre>
+ *
+ * <p>Copies and leaders spread by themselves over the wanted members. A small group, the directory, plans that. Without it,
+ * the partitions serve and restart, but do not move.
+ *
+ * <p>Calls go to the leader of their partition. Only a query whose {@link ReadMode} accepts an older state uses the replica on
+ * this node, if there is one. A {@linkplain GroupCalls#consume named consumer} follows its partition: add it on every node,
+ * and the one that leads runs it.
+ *
+ * <p>Thread-safe. Close it before its node.
+ */
+public final class Partitions implements PartitionCalls, AutoCloseable {
+    private final Settings settings;
+    private final PartitionNode running;
+
+    private Partitions(Settings settings, PartitionNode running) {
+        this.settings = settings;
+        this.running = running;
+    }
+
+    /** Creates the state machines of the partitions. */
+    @FunctionalInterface
+    public interface StateMachineFactory {
+        /** Returns a new, empty state machine. Called by one thread at a time, whenever a replica starts on this node. */
+        ReplicatedState create(int partition) throws IOException;
+    }
+
+    /**
+     * Returns a builder. The groups of the partitions have the names {@code NAME.7-of-64}; {@code NAME.directory} and {@code
+     * NAME.node} are taken, too.
+     *
+     * @param name 1 to 64 ASCII letters, digits, hyphens or underscores, beginning with a letter or a digit
+     */
+    public static Builder builder(String name) {
+        return new Builder(new Names(name));
+    }
+
+    /** Returns the name. */
+    public String name() {
+        return settings.names().set();
+    }
+
+    /** Returns the number of partitions. */
+    public int count() {
+        return settings.count();
+    }
+
+    @Override
+    public GroupCalls of(Bytes key) {
+        return running.router().of(key);
+    }
+
+    @Override
+    public GroupCalls partition(int number) {
+        return running.router().partition(number);
+    }
+
+    @Override
+    public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
+        return running.router().queryAll(query, mode);
+    }
+
+    @Override
+    public CompletableFuture<Placement> placement() {
+        return MappedFuture.of(running.router().placement(), picture -> new Placement(settings.names(), picture));
+    }
+
+    /**
+     * Returns the replicas on this node by partition, for views, metrics and administration. The map is a copy. A replica is
+     * closed when its partition has moved away, so do not keep it, and do not close it.
+     */
+    public SortedMap<Integer, Replica> replicas() {
+        return running.replicas();
+    }
+
+    /** Returns the replica of the directory, if this node has one. The rules of {@link #replicas} hold. */
+    public Optional<Replica> directory() {
+        return running.directory();
+    }
+
+    /**
+     * Returns whether this node is live and ready. It is ready if the partitions are founded, and so are all its copies, except
+     * those that only move to or from it. It is not live if a replica has halted. The directory is not needed for either.
+     */
+    public Health health() {
+        return running.health();
+    }
+
+    /** Returns a line for operators that says what the partitions wait for, with the remedy. The node may be ready meanwhile. */
+    public Optional<String> advice() {
+        return running.advice();
+    }
+
+    /**
+     * Closes the replicas. If this node is not wanted any more, first waits until its copies have moved, at most {@link
+     * Builder#drainTimeout}; calls work meanwhile. Then unanswered calls fail as in {@link Client#close}. Calling it again has no
+     * effect.
+     */
+    @Override
+    public void close() {
+        running.close();
+    }
+
+    /**
+     * Collects the settings. The number of partitions, the engine and the state machine are required. Each method throws {@link
+     * IllegalArgumentException} if its value cannot work.
+     */
+    public static final class Builder {
+        private static final int COPIES_MAX = 9;
+        private static final int LIBRARY_VERSION_MIN = 3;
+        private static final Duration LONGEST = Duration.ofDays(365);
+        private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+        private final Names names;
+        private @Nullable Layout layout;
+        private int copies = 3;
+        private String zone = "";
+        private @Nullable EngineFactory<?> engine;
+        private @Nullable StateMachineFactory machines;
+        private Optional<IntFunction<ReplicaListener>> listeners = Optional.empty();
+        private ReplicaOptions options = ReplicaOptions.defaults();
+        private AutopilotOptions autopilots = AutopilotOptions.defaults();
+        private Optional<Duration> moveFromSilentNodeAfter = Optional.empty();
+        private Duration drainTimeout = Duration.ofMinutes(10);
+
+        private Builder(Names names) {
+            this.names = names;
+        }
+
+        /** Sets the number of partitions, from 1 to 16,384. It is the same on all nodes, and never changes. Required. */
+        public Builder partitions(int count) {
+            layout = Layouts.of(count);
+            return this;
+        }
+
+        /** Sets how many nodes hold each partition, from 1 to 9. A new value counts when all nodes have it. Default: 3. */
+        public Builder copies(int count) {
+            if (count < 1 || count > COPIES_MAX) {
+                throw new IllegalArgumentException("there must be 1 to " + COPIES_MAX + " copies, not " + count);
+            }
+            copies = count;
+            return this;
+        }
+
+        /**
+         * Sets the zone of this node: 1 to 64 ASCII letters, digits, dots, hyphens or underscores. Give one to all nodes or to
+         * none. Three or more copies need three zones. Default: none.
+         */
+        public Builder zone(String name) {
+            if (!ZONE.matcher(name).matches()) {
+                throw new IllegalArgumentException(
+                        "a zone must have 1 to 64 ASCII letters, digits, '.', '_' or '-', but is "
+                                + ForeignText.quoted(name));
+            }
+            zone = name;
+            return this;
+        }
+
+        /** Sets the protocol of the partitions and of the directory. Required. */
+        public Builder engine(EngineFactory<?> factory) {
+            engine = Objects.requireNonNull(factory);
+            return this;
+        }
+
+        /** Sets what creates the state machines. Required. */
+        public Builder stateMachine(StateMachineFactory factory) {
+            machines = Objects.requireNonNull(factory);
+            return this;
+        }
+
+        /**
+         * Sets the options of each replica. Its deadline and its limits also hold for the calls of this node to each partition.
+         * They must have no preferred leaders, and at least version 3 of the library.
+         */
+        public Builder options(ReplicaOptions replicas) {
+            if (!replicas.preferredLeaders().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "partitions spread their leaders by themselves; remove preferredLeaders");
+            } else if (replicas.libraryVersion() < LIBRARY_VERSION_MIN) {
+                throw new IllegalArgumentException("partitions need a libraryVersion of at least " + LIBRARY_VERSION_MIN
+                        + ", not " + replicas.libraryVersion());
+            }
+            options = replicas;
+            return this;
+        }
+
+        /**
+         * Sets the interval of the nodes and of their autopilots, the same on all, and whether empty nodes may found the
+         * partitions. {@link #drainTimeout} replaces the time to leave.
+         */
+        public Builder autopilot(AutopilotOptions steering) {
+            autopilots = Objects.requireNonNull(steering);
+            return this;
+        }
+
+        /** Sets what creates the listener of each replica that starts on this node, given its partition. Default: none. */
+        public Builder listener(IntFunction<ReplicaListener> factory) {
+            listeners = Optional.of(factory);
+            return this;
+        }
+
+        /**
+         * Lets the copies of a wanted node move to others when it has been silent for this time, at most a year. They move back
+         * when it returns. Set the same on all nodes, and much more than a restart takes. Default: silence moves nothing.
+         */
+        public Builder moveFromSilentNodeAfter(Duration silence) {
+            if (silence.isZero()) {
+                throw new IllegalArgumentException("moveFromSilentNodeAfter must be positive");
+            }
+            moveFromSilentNodeAfter = Optional.of(checked("moveFromSilentNodeAfter", silence));
+            return this;
+        }
+
+        /** Sets how long {@link Partitions#close} waits for the copies of an unwanted node to move. Default: 10 minutes. */
+        public Builder drainTimeout(Duration timeout) {
+            drainTimeout = checked("drainTimeout", timeout);
+            return this;
+        }
+
+        private static Duration checked(String name, Duration time) {
+            if (time.isNegative() || time.compareTo(LONGEST) > 0) {
+                throw new IllegalArgumentException(name + " must be between 0 and one year, is " + time);
+            }
+            return time;
+        }
+
+        /**
+         * Starts the replicas that the node has stored. Waits neither for other nodes nor for the source. What only they can show,
+         * such as too few nodes or zones, appears in {@link Partitions#health} and {@link Partitions#advice}, and changes nothing.
+         *
+         * @param wanted names all nodes, at most 1,000
+         * @throws IllegalStateException if a required setting is missing, or if the node runs these partitions already
+         * @throws IllegalArgumentException if the stored data has another number of partitions, or as {@link
+         *     Replica.Builder#start} does
+         * @throws UnsupportedOperationException if the storage cannot list its groups
+         * @throws IOException if the storage cannot be read, or if the factory throws it
+         */
+        public Partitions start(Node node, WantedMembers wanted) throws IOException {
+            Objects.requireNonNull(wanted);
+            Settings settings = new Settings(
+                    names,
+                    required(layout, "partitions"),
+                    copies,
+                    zone,
+                    options,
+                    autopilots,
+                    moveFromSilentNodeAfter,
+                    drainTimeout);
+            StateMachineFactory factory = required(machines, "stateMachine");
+            Application application = new Application(required(engine, "engine"), factory::create, listeners);
+            return new Partitions(
+                    settings,
+                    Surroundings.callOnPlatformThread(
+                            node.host(), () -> PartitionNode.start(settings, application, node, wanted)));
+        }
+
+        private static <T> T required(@Nullable T part, String name) {
+            if (part == null) {
+                throw new IllegalStateException("partitions need ." + name + "(...)");
+            }
+            return part;
+        }
+    }
+}

@@ -1,0 +1,124 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.directory;
+
+import io.consenso.partitions.internal.base.Identities;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.Members;
+import io.consenso.partitions.proto.Row;
+import java.util.List;
+import java.util.Set;
+
+/** Brings a row in line with what its partition has committed. The partition is always right. */
+final class Corrections {
+    private final Round round;
+    private final Survey survey;
+    private final boolean isFounded;
+    private final boolean hasHeardAll;
+
+    Corrections(Round round) {
+        this.round = round;
+        survey = round.survey();
+        isFounded = round.isFounded();
+        hasHeardAll = round.hasHeardAll();
+    }
+
+    Row apply(Row row) {
+        boolean isDirectory = row.getPartition() == Names.DIRECTORY;
+        if (!isDirectory && !isFounded && !hasHeardAll) {
+            // A silent node may know that the founding has ended.
+            return row;
+        }
+        Row corrected = row;
+        for (Holding holding : survey.of(row.getPartition()).values()) {
+            if (holding.getLeads()
+                    && holding.hasMembers()
+                    && (!isDirectory || !Identities.differ(holding.getIdentity(), round.identity()))) {
+                corrected = follow(corrected, holding);
+            }
+        }
+        return isDirectory ? corrected : withBackup(corrected);
+    }
+
+    private Row follow(Row row, Holding leader) {
+        Members members = leader.getMembers();
+        if (!row.hasIdentity() || !Identities.confirms(leader.getIdentity(), row.getIdentity())) {
+            return isSuccessor(row, leader) ? adopt(row, leader) : row;
+        } else if (members.getIndex() < row.getMembersIndex()) {
+            return row;
+        }
+        Set<String> expected = Table.named(row);
+        expected.addAll(row.getDroppedList());
+        boolean isExplained =
+                round.isConfirmed(row) && !row.getRestoring() && expected.containsAll(members.getVotersList());
+        return isExplained ? copy(row, leader).build() : reset(row, leader).build();
+    }
+
+    /** Returns whether the group of this leader takes the place of the one in the row. */
+    private boolean isSuccessor(Row row, Holding leader) {
+        if (row.getPartition() == Names.DIRECTORY) {
+            return true;
+        } else if (survey.leader(row).isPresent()) {
+            return false;
+        } else if (!isFounded) {
+            // No group has served yet.
+            return true;
+        }
+        boolean isNewHistory = Identities.isNewHistory(leader.getIdentity(), row.getFormerList());
+        long knownId = row.getIdentity().getGroupId();
+        if (knownId != 0 && knownId == leader.getIdentity().getGroupId()) {
+            return isNewHistory;
+        }
+        // Rule 2: a group that was founded later never replaces the one that has served.
+        boolean mayHaveServed = leader.getServes()
+                || (knownId == 0
+                        && hasHeardAll
+                        && survey.of(row.getPartition()).values().stream().noneMatch(Holding::getServes));
+        return (isNewHistory && row.getRestoring()) || (mayHaveServed && (knownId == 0 || !round.isConfirmed(row)));
+    }
+
+    private Row adopt(Row row, Holding leader) {
+        if (!isFounded
+                && round.isConfirmed(row)
+                && Table.named(row).containsAll(leader.getMembers().getVotersList())) {
+            return copy(row, leader).build();
+        }
+        Row.Builder next = reset(row, leader);
+        if (row.hasIdentity()) {
+            next.clearFormer().addAllFormer(Identities.plus(row.getFormerList(), row.getIdentity()));
+        }
+        return next.build();
+    }
+
+    private static Row.Builder copy(Row row, Holding leader) {
+        return row.toBuilder()
+                .setIdentity(leader.getIdentity())
+                .setMembersIndex(leader.getMembers().getIndex())
+                .clearHolders()
+                .addAllHolders(leader.getMembers().getVotersList());
+    }
+
+    /** Drops the step in the row, which belongs to another state of the partition. */
+    private Row.Builder reset(Row row, Holding leader) {
+        return begin(copy(row, leader), leader.getMembers().getVotersList());
+    }
+
+    private Row.Builder begin(Row.Builder row, List<String> wanted) {
+        return row.clearWanted()
+                .addAllWanted(wanted)
+                .clearDropped()
+                .clearRestoring()
+                .setConfirmedIn(round.identity().getHistoryId());
+    }
+
+    /** A backup counts only if it is the only one, and no wanted node has other data of the partition. */
+    private Row withBackup(Row row) {
+        List<String> backups = survey.at(row.getPartition(), Holding.Stage.RESTORED);
+        return backups.size() == 1 && hasHeardAll && !survey.hasGroup(row.getPartition())
+                ? begin(row.toBuilder().clearHolders(), backups)
+                        .setRestoring(true)
+                        .build()
+                : row;
+    }
+}

@@ -1,0 +1,213 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.directory;
+
+import io.consenso.ForeignText;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.proto.Assignment;
+import io.consenso.partitions.proto.Duty;
+import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.Picture;
+import io.consenso.partitions.proto.Row;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Derives from the committed table what the nodes and the operators are told. */
+final class Overview {
+    private static final int ADVICE_MAX = 8;
+    private static final int NAMED_MAX = 5;
+
+    private final Round round;
+    private final Survey survey;
+    private final Optional<Plan> plan;
+    private final SortedMap<String, NodeEntry> nodes = new TreeMap<>();
+    private final List<String> advice;
+    private @Nullable Picture picture;
+
+    /** @param obstacle why there is no plan */
+    Overview(Round round, Optional<Plan> plan, Optional<String> obstacle) {
+        this.round = round;
+        this.plan = plan;
+        survey = round.survey();
+        round.table().header().getNodesList().forEach(node -> nodes.put(node.getId(), node));
+        advice = Stream.of(lost(), obstacle.stream(), silent(), ofNodes())
+                .flatMap(lines -> lines)
+                .limit(ADVICE_MAX)
+                .toList();
+    }
+
+    List<String> advice() {
+        return advice;
+    }
+
+    private Stream<Row> rows() {
+        return IntStream.range(0, round.settings().count()).mapToObj(round.table()::row);
+    }
+
+    private Stream<String> lost() {
+        if (!round.isFounded() || (round.isPatient() && !round.hasHeardAll())) {
+            return Stream.empty();
+        }
+        List<Row> leaderless =
+                rows().filter(row -> survey.leader(row).isEmpty()).toList();
+        Predicate<Row> hasBackup =
+                row -> !survey.at(row.getPartition(), Holding.Stage.RESTORED).isEmpty();
+        Predicate<Row> isLost = hasBackup.negate().and(row -> !survey.hasGroup(row.getPartition()));
+        return Stream.of(
+                        about(
+                                leaderless.stream().filter(isLost),
+                                "have no data on any node that answers, and wait. Start the nodes that"
+                                        + " hold them. If all their disks are lost, restore a backup of each on one node"),
+                        about(
+                                rows().filter(hasBackup),
+                                "have a restored backup. It is used when all wanted nodes answer, and none"
+                                        + " has another backup or other data of the partition"),
+                        about(
+                                leaderless.stream().filter(isLost.or(hasBackup).negate()),
+                                "have no leader; see the health of their holders"))
+                .flatMap(Optional::stream);
+    }
+
+    private static Optional<String> about(Stream<Row> rows, String text) {
+        return listed(rows.map(Row::getPartition).toList()).map(numbers -> "the partitions " + numbers + " " + text);
+    }
+
+    private static Optional<String> listed(List<?> all) {
+        int shown = Math.min(all.size(), NAMED_MAX);
+        return all.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        all.subList(0, shown) + (shown < all.size() ? " and " + (all.size() - shown) + " more" : ""));
+    }
+
+    private Stream<String> silent() {
+        return listed(round.list().members().keySet().stream()
+                        .filter(node -> !survey.answers(node))
+                        .toList())
+                .map(silent ->
+                        silent + " do not report; start them with the same name and number of partitions, or take them"
+                                + " from the wanted members")
+                .stream();
+    }
+
+    private Stream<String> ofNodes() {
+        return survey.nodes().entrySet().stream()
+                .filter(node -> !node.getValue().holdings().getProblem().isEmpty())
+                .map(node -> node.getKey() + ": "
+                        + ForeignText.line(node.getValue().holdings().getProblem()));
+    }
+
+    /** Returns for each node that answers the rows of the partitions that it has or should have. */
+    Map<String, Assignment> assignments() {
+        boolean mayFound = Steps.mayFound(round);
+        Map<String, List<Duty>> duties = new TreeMap<>();
+        survey.nodes().keySet().forEach(node -> duties.put(node, new ArrayList<>()));
+        for (Row row : round.table().rows().values()) {
+            if (round.isConfirmed(row)) {
+                Duty duty = duty(row, mayFound);
+                Stream.concat(row.getWantedList().stream(), survey.of(row.getPartition()).keySet().stream())
+                        .distinct()
+                        .flatMap(node -> Stream.ofNullable(duties.get(node)))
+                        .forEach(list -> list.add(duty));
+            }
+        }
+        List<NodeEntry> directory = round.table().nodesOf(Names.DIRECTORY);
+        Map<String, Assignment> assignments = new TreeMap<>();
+        duties.forEach((node, own) -> assignments.put(
+                node,
+                Assignment.newBuilder()
+                        .setFounded(round.table().header().getFounded())
+                        .addAllDuties(own)
+                        .addAllNodes(own.stream()
+                                .flatMap(duty -> duty.getWantedList().stream())
+                                .distinct()
+                                .flatMap(named -> Stream.ofNullable(nodes.get(named)))
+                                .toList())
+                        .addAllDirectory(directory)
+                        .build()));
+        return assignments;
+    }
+
+    private Duty duty(Row row, boolean mayFound) {
+        int partition = row.getPartition();
+        Duty.Builder duty = Duty.newBuilder()
+                .setPartition(partition)
+                .setMembersIndex(row.getMembersIndex())
+                .addAllHolders(row.getHoldersList())
+                .addAllWanted(row.getWantedList())
+                .setMayFound(mayFound && partition != Names.DIRECTORY && !survey.hasGroup(partition));
+        if (row.hasIdentity() && !row.getRestoring()) {
+            duty.setIdentity(row.getIdentity());
+        }
+        plan.flatMap(known -> known.leader(partition))
+                .filter(node -> survey.isReady(partition, node))
+                .ifPresent(duty::setLeader);
+        return duty.build();
+    }
+
+    Picture picture() {
+        Picture known = picture;
+        if (known == null) {
+            known = draw();
+            picture = known;
+        }
+        return known;
+    }
+
+    private Picture draw() {
+        Map<String, Integer> positions = new HashMap<>();
+        Picture.Builder all = Picture.newBuilder()
+                .setLayout(round.settings().layout())
+                .setCopies(round.settings().copies());
+        nodes.forEach((id, node) -> {
+            positions.put(id, positions.size());
+            all.addNodes(Picture.PlacedNode.newBuilder().setEntry(node).setSilent(!survey.answers(id)));
+        });
+        Row directory = round.table().row(Names.DIRECTORY);
+        rows().forEachOrdered(row -> all.addPartitions(placed(row, positions)));
+        return all.setDirectory(placed(directory, positions))
+                .setSettled(round.table().header().getFounded()
+                        && advice.isEmpty()
+                        && isSettled(directory)
+                        && rows().allMatch(this::isSettled))
+                .addAllAdvice(advice)
+                .build();
+    }
+
+    private Picture.PlacedPartition.Builder placed(Row row, Map<String, Integer> positions) {
+        Function<List<String>, List<Integer>> numbered = ids ->
+                ids.stream().flatMap(id -> Stream.ofNullable(positions.get(id))).toList();
+        Picture.PlacedPartition.Builder placed = Picture.PlacedPartition.newBuilder()
+                .setIdentity(row.getIdentity())
+                .addAllHolders(numbered.apply(row.getHoldersList()))
+                .addAllWanted(numbered.apply(row.getWantedList()))
+                .addAllTarget(numbered.apply(
+                        plan.map(known -> known.target(row.getPartition())).orElse(row.getWantedList())));
+        survey.leader(row).map(positions::get).ifPresent(placed::setLeader);
+        return placed;
+    }
+
+    private boolean isSettled(Row row) {
+        int partition = row.getPartition();
+        List<String> holders = row.getHoldersList();
+        return plan.isPresent()
+                && round.isConfirmed(row)
+                && holders.equals(row.getWantedList())
+                && holders.equals(plan.get().target(partition))
+                && survey.of(partition).size() == holders.size()
+                && holders.stream().allMatch(node -> survey.isReady(partition, node))
+                && (partition == Names.DIRECTORY
+                        || survey.leader(row).equals(plan.get().leader(partition)));
+    }
+}

@@ -1,0 +1,90 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.directory;
+
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.proto.Holdings;
+import io.consenso.partitions.proto.NodeState;
+import io.consenso.partitions.proto.Reply;
+import io.consenso.partitions.proto.Report;
+import io.consenso.spi.Host;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The last report of each node to this leader. Nothing of it is stored. */
+final class Reports {
+    private static final int NODES_MAX = 2_000;
+
+    private final Settings settings;
+    private final RandomGenerator random;
+    private final long beganNanos;
+    private final SortedMap<String, Session> sessions = new TreeMap<>();
+    private long revision;
+
+    /** What a node has said. */
+    record Said(NodeState state, Holdings holdings) {}
+
+    private static final class Session {
+        private long ticket;
+        private long holdingsVersion;
+        private long heardAtNanos;
+        private @Nullable Said said;
+    }
+
+    Reports(Settings settings, Host host) {
+        this.settings = settings;
+        random = host.random();
+        beganNanos = host.nanoTime();
+    }
+
+    /** Records a report, unless it is late or incomplete. Returns the beginning of the reply. */
+    Reply.Builder add(String node, Report report, long nowNanos) {
+        if (sessions.size() >= NODES_MAX && !sessions.containsKey(node)) {
+            sessions.values().removeIf(old -> !isFresh(old, nowNanos));
+        }
+        Session session = sessions.computeIfAbsent(node, first -> new Session());
+        boolean isInOrder = session.ticket != 0 && report.getTicket() == session.ticket;
+        Said before = session.said;
+        Holdings holdings = report.hasHoldings()
+                ? report.getHoldings()
+                : before != null && session.holdingsVersion == report.getHoldingsVersion() ? before.holdings() : null;
+        if (isInOrder && holdings != null) {
+            Said now = new Said(report.getState(), holdings);
+            revision += now.equals(before) ? 0 : 1;
+            session.said = now;
+            session.holdingsVersion = report.getHoldingsVersion();
+            session.heardAtNanos = nowNanos;
+        }
+        if (isInOrder || session.ticket == 0) {
+            session.ticket = random.nextLong() | 1;
+        }
+        return Reply.newBuilder().setTicket(session.ticket).setHoldingsVersion(session.holdingsVersion);
+    }
+
+    /** Returns a number that changes with the content of any report. */
+    long revision() {
+        return revision;
+    }
+
+    private boolean isFresh(Session session, long nowNanos) {
+        return session.said != null && nowNanos - session.heardAtNanos <= settings.freshNanos();
+    }
+
+    SortedMap<String, Said> fresh(long nowNanos) {
+        SortedMap<String, Said> fresh = new TreeMap<>();
+        sessions.forEach((node, session) -> {
+            if (session.said != null && isFresh(session, nowNanos)) {
+                fresh.put(node, session.said);
+            }
+        });
+        return fresh;
+    }
+
+    /** Returns for how long this leader has not heard the node. The time before its election does not count. */
+    long silentNanos(String node, long nowNanos) {
+        Session session = sessions.get(node);
+        return nowNanos - (session == null || session.said == null ? beganNanos : session.heardAtNanos);
+    }
+}

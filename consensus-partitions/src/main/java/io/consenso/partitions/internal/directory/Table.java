@@ -1,0 +1,49 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.directory;
+
+import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.Row;
+import io.consenso.partitions.proto.TableChange;
+import io.consenso.partitions.proto.TableHeader;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The content of the directory. Immutable.
+ *
+ * @param version the number of changes so far
+ */
+public record Table(long version, TableHeader header, SortedMap<Integer, Row> rows) {
+    static final Table EMPTY = new Table(0, TableHeader.getDefaultInstance(), Collections.emptySortedMap());
+
+    Table with(TableChange change, long nextVersion) {
+        SortedMap<Integer, Row> next = new TreeMap<>(rows);
+        change.getRowsList().forEach(row -> next.put(row.getPartition(), row));
+        return new Table(
+                nextVersion, change.hasHeader() ? change.getHeader() : header, Collections.unmodifiableSortedMap(next));
+    }
+
+    Row row(int partition) {
+        Row row = rows.get(partition);
+        return row != null ? row : Row.newBuilder().setPartition(partition).build();
+    }
+
+    /** Returns the nodes that hold the partition or should, with their addresses. */
+    public List<NodeEntry> nodesOf(int partition) {
+        Set<String> named = named(row(partition));
+        return header.getNodesList().stream()
+                .filter(node -> named.contains(node.getId()))
+                .toList();
+    }
+
+    static Set<String> named(Row row) {
+        Set<String> named = new TreeSet<>(row.getHoldersList());
+        named.addAll(row.getWantedList());
+        return named;
+    }
+}

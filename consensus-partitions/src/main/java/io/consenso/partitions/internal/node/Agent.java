@@ -1,0 +1,411 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.Bytes;
+import io.consenso.FeedHandler;
+import io.consenso.ForeignText;
+import io.consenso.GroupIdentity;
+import io.consenso.PeerId;
+import io.consenso.Standing;
+import io.consenso.Status;
+import io.consenso.partitions.internal.base.Channel;
+import io.consenso.partitions.internal.base.Lanes;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.proto.Assignment;
+import io.consenso.partitions.proto.Duty;
+import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.Holdings;
+import io.consenso.partitions.proto.Identity;
+import io.consenso.partitions.proto.Located;
+import io.consenso.partitions.proto.Lookup;
+import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.NodeRecord;
+import io.consenso.partitions.proto.Packet;
+import io.consenso.runtime.Node;
+import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the replicas of this node follow its assignment, and describes them for the directory. It works on a lane of its own,
+ * because starting and deleting block. It visits only replicas that have changed or are unsettled, so idle ones cost nothing.
+ * Any thread may call its methods.
+ */
+final class Agent {
+    /** Thousands of elections at once would overload a small machine. */
+    private static final int STARTS_PER_INTERVAL_MAX = 128;
+
+    /** How many settled replicas it visits in each interval, for what no listener is told. */
+    private static final int SAMPLE = 8;
+
+    private final Settings settings;
+    private final Host host;
+    private final String self;
+    private final Channel channel;
+    private final LocalStore store;
+    private final LocalReplicas replicas;
+    private final Host.Lane lane;
+    private final HandOvers handOvers;
+    private final NamedConsumers consumers = new NamedConsumers();
+    private final Set<Integer> due = new ConcurrentSkipListSet<>();
+    private final Map<Integer, Located> answers = new ConcurrentHashMap<>();
+    private final Map<Integer, Failure> failures = new ConcurrentSkipListMap<>();
+    private final Set<Integer> foreign = new ConcurrentSkipListSet<>();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private volatile Orders given = new Orders(Optional.empty(), Assignment.getDefaultInstance());
+    private volatile List<NodeEntry> promised = List.of();
+    private volatile Map<Integer, Duty> duties = Map.of();
+    private volatile Published published;
+    private volatile Optional<String> recordFailure = Optional.empty();
+    private volatile boolean isClosed;
+
+    // Lane only.
+    private final SortedMap<Integer, Holding> holdings = new TreeMap<>();
+    private final Set<Integer> unsettled = new TreeSet<>();
+    private final Set<Integer> asked = new HashSet<>();
+    private Orders followed = given;
+    private Map<String, String> addresses = Map.of();
+    private boolean isChanged = true;
+    private int starts;
+    private int sampled = Integer.MIN_VALUE;
+
+    /** @param directory empty if this node has made the assignment itself, to found or restore the directory */
+    private record Orders(Optional<Identity> directory, Assignment assignment) {}
+
+    private record Failure(String text, long atNanos) {}
+
+    record Published(long version, Holdings holdings) {}
+
+    Agent(Settings settings, Node node, Channel channel, LocalStore store, LocalReplicas replicas) {
+        this.settings = settings;
+        this.channel = channel;
+        this.store = store;
+        this.replicas = replicas;
+        host = node.host();
+        self = node.self().value();
+        lane = Surroundings.capture().around(host.lane(settings.names().set() + "-replicas"));
+        handOvers = new HandOvers(settings, host, () -> lane.defer(() -> visitSoon(unsettled)));
+        published = new Published(host.random().nextLong(), Holdings.getDefaultInstance());
+    }
+
+    /** Rule 5: starts the stored replicas, which then serve without the directory. Returns when they run. */
+    void start() throws IOException {
+        // No round may run yet.
+        isWoken.set(true);
+        for (int partition : store.foundAtStart()) {
+            HeldReplica held = startReplica(partition, false);
+            observe(partition, held, held.replica().status());
+            due.add(partition);
+        }
+        publish();
+        Lanes.repeat(lane, settings.intervalNanos(), this::tick);
+    }
+
+    void assign(Optional<Identity> directory, Assignment assignment) {
+        given = new Orders(directory, assignment);
+        wake();
+    }
+
+    Assignment assignment() {
+        return given.assignment();
+    }
+
+    /** Stores the promise soon, unless the node has given one. */
+    void promise(List<NodeEntry> founders) {
+        promised = founders;
+        wake();
+    }
+
+    void consume(int partition, String name, FeedHandler<Bytes> handler) {
+        consumers.add(partition, name, handler);
+        visitSoon(List.of(partition));
+    }
+
+    /** Takes what another node has said about its replica. */
+    void onLocated(Located answer) {
+        int partition = answer.getPartition();
+        Duty duty = duties.get(partition);
+        if (duty != null && !duty.getWantedList().contains(self) && Removals.excludes(answer, self)) {
+            answers.merge(
+                    partition, answer, (before, now) -> before.getHolding().getLeads() ? before : now);
+            visitSoon(List.of(partition));
+        }
+    }
+
+    Published published() {
+        return published;
+    }
+
+    Map<Integer, Duty> duties() {
+        return duties;
+    }
+
+    /** Returns the first thing that keeps failing, with the remedy. */
+    Optional<String> problem() {
+        return recordFailure
+                .or(() -> failures.values().stream().findFirst().map(Failure::text))
+                .or(() -> foreign.stream()
+                        .findFirst()
+                        .map(partition -> "has " + settings.group(partition)
+                                + " from a backup or from another group or history, which it never deletes by itself; if that is the wrong one,"
+                                + " stop this node and delete its data"));
+    }
+
+    private void visitSoon(Collection<Integer> partitions) {
+        due.addAll(partitions);
+        wake();
+    }
+
+    private void wake() {
+        if (isWoken.compareAndSet(false, true)) {
+            lane.defer(() -> Lanes.runLogged(this::round));
+        }
+    }
+
+    private void tick() {
+        starts = 0;
+        asked.clear();
+        due.addAll(unsettled);
+        List<Integer> sample = replicas.all().tailMap(sampled, false).keySet().stream()
+                .limit(SAMPLE)
+                .toList();
+        sampled = sample.size() < SAMPLE ? Integer.MIN_VALUE : sample.get(SAMPLE - 1);
+        due.addAll(sample);
+        round();
+    }
+
+    private void round() {
+        isWoken.set(false);
+        followOrders();
+        for (int partition : List.copyOf(due)) {
+            due.remove(partition);
+            if (!isClosed && !tryVisit(partition)) {
+                unsettled.add(partition);
+            } else {
+                unsettled.remove(partition);
+            }
+        }
+        publish();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each assignment is a new object, and comparing their content would be slow
+    private void followOrders() {
+        Orders orders = given;
+        try {
+            store.promise(promised);
+            if (orders != followed) {
+                follow(orders);
+                followed = orders;
+            }
+            recordFailure = Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            recordFailure = Optional.of("cannot store its record, and tries again: " + ForeignText.reason(e));
+        }
+    }
+
+    private void follow(Orders orders) throws IOException {
+        Assignment assignment = orders.assignment();
+        Map<Integer, Duty> next = new TreeMap<>();
+        assignment.getDutiesList().forEach(duty -> next.put(duty.getPartition(), duty));
+        Map<String, String> named = new HashMap<>();
+        assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
+        if (orders.directory().isPresent()) {
+            store.follow(orders.directory().get(), assignment.getFounded(), confirmations(assignment));
+        }
+        addresses = named;
+        duties = next;
+        due.addAll(next.keySet());
+        due.addAll(holdings.keySet());
+    }
+
+    /** Rule 2: only the directory names the group that may serve, and only after the founding. */
+    private Map<Integer, Long> confirmations(Assignment assignment) {
+        Map<Integer, Long> ids = new TreeMap<>(store.confirmed());
+        ids.keySet().retainAll(holdings.keySet());
+        for (Duty duty : assignment.getDutiesList()) {
+            int partition = duty.getPartition();
+            long id = duty.getIdentity().getGroupId();
+            if (assignment.getFounded()
+                    && partition != Names.DIRECTORY
+                    && id != 0
+                    && replicas.find(partition)
+                            .filter(held -> held.isForeignTo(duty))
+                            .isEmpty()) {
+                ids.put(partition, id);
+            }
+        }
+        return ids;
+    }
+
+    /** Returns whether nothing is left to do for the partition. */
+    private boolean tryVisit(int partition) {
+        Failure before = failures.get(partition);
+        if (before != null
+                && replicas.find(partition).isEmpty()
+                && host.nanoTime() - before.atNanos() < settings.freshNanos()) {
+            return false;
+        }
+        try {
+            boolean isSettled = visit(partition);
+            failures.remove(partition);
+            return isSettled;
+        } catch (IOException | RuntimeException | LinkageError e) {
+            failures.put(
+                    partition,
+                    new Failure(
+                            "cannot run " + settings.group(partition) + ", and tries again: " + ForeignText.reason(e),
+                            host.nanoTime()));
+            return false;
+        }
+    }
+
+    private boolean visit(int partition) throws IOException {
+        Duty duty = duties.get(partition);
+        boolean isWanted = duty != null && duty.getWantedList().contains(self);
+        if (!isWanted && !holdings.containsKey(partition)) {
+            answers.remove(partition);
+            return true;
+        }
+        Optional<HeldReplica> running = ensureRunning(partition, duty);
+        if (running.isEmpty()) {
+            return false;
+        }
+        HeldReplica held = running.get();
+        Status status = held.replica().status();
+        boolean isSteered = duty != null && held.steer(duty, addresses, status);
+        boolean isSettled = observe(partition, held, status);
+        if (duty != null && !isWanted) {
+            return tryLeave(partition, held, duty);
+        }
+        if (partition != Names.DIRECTORY && held.serves() && status.fault().isEmpty()) {
+            consumers.attach(partition, held);
+        }
+        boolean handsOver = duty != null && isSteered && handOvers.follow(duty, held.replica(), status);
+        return isSettled && !handsOver && (duty == null || isSteered);
+    }
+
+    /** The permission of an autopilot to found is fixed, so a replica without a group restarts when that changes. */
+    private Optional<HeldReplica> ensureRunning(int partition, @Nullable Duty duty) throws IOException {
+        boolean mayFound = duty != null && mayFound(duty);
+        Optional<HeldReplica> running = replicas.find(partition);
+        boolean isOutdated = running.filter(held -> held.mayFound() != mayFound)
+                .map(HeldReplica::phase)
+                .filter(phase -> phase == Standing.Phase.EMPTY || (mayFound && phase == Standing.Phase.FOUNDING))
+                .isPresent();
+        if (running.isPresent() && !isOutdated) {
+            return running;
+        }
+        replicas.close(partition);
+        if (starts >= STARTS_PER_INTERVAL_MAX) {
+            return Optional.empty();
+        }
+        starts++;
+        return Optional.of(startReplica(partition, mayFound));
+    }
+
+    /** Rule 2: a node that knows of the founding takes part in no other, whatever a directory says. */
+    private boolean mayFound(Duty duty) {
+        NodeRecord record = store.record();
+        return duty.getMayFound()
+                && (duty.getPartition() == Names.DIRECTORY
+                        ? !record.hasDirectory()
+                        : !record.getFounded() && settings.autopilots().mayFound());
+    }
+
+    private HeldReplica startReplica(int partition, boolean mayFound) throws IOException {
+        // A start that fails may leave data behind.
+        hold(Holding.newBuilder().setPartition(partition).build());
+        return replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
+    }
+
+    /** Decides whether the replica serves, and notes it for the directory. Returns whether it is a ready member at rest. */
+    private boolean observe(int partition, HeldReplica held, Status status) {
+        Long confirmedId = store.confirmed().get(partition);
+        long groupId = held.replica().identity().map(GroupIdentity::groupId).orElse(0L);
+        // Rule 2: it serves only the group whose id the directory has stored.
+        held.setServes(partition == Names.DIRECTORY || (confirmedId != null && confirmedId == groupId));
+        Holding.Builder holding = held.describe(status);
+        Duty duty = duties.get(partition);
+        boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
+                && status.membership().isVoter(PeerId.of(self));
+        held.setReadable(held.serves()
+                && isVoter
+                && (duty == null || duty.getWantedList().contains(self)));
+        if (duty != null && held.isForeignTo(duty)) {
+            foreign.add(partition);
+        } else {
+            foreign.remove(partition);
+        }
+        boolean isSettled = isVoter && holding.getReady() && holding.hasMembers() && groupId != 0 && held.serves();
+        hold((holding.getLeads() ? holding : holding.clearMembers().clearEpoch()).build());
+        return isSettled;
+    }
+
+    private void hold(Holding holding) {
+        isChanged |= !holding.equals(holdings.put(holding.getPartition(), holding));
+    }
+
+    /** Deletes the replica if that is safe, and otherwise asks the members. Returns whether it is gone. */
+    private boolean tryLeave(int partition, HeldReplica held, Duty duty) throws IOException {
+        Located answer = answers.remove(partition);
+        if (Removals.mayDelete(held, duty, answer)) {
+            replicas.close(partition);
+            if (Removals.mayDelete(held, duty, answer)) {
+                replicas.delete(partition);
+                // Rule 4: only now does the report lack the partition.
+                holdings.remove(partition);
+                foreign.remove(partition);
+                isChanged = true;
+                return true;
+            }
+        } else if (!duty.getHoldersList().contains(self) && asked.add(partition)) {
+            Packet.Builder question =
+                    Packet.newBuilder().setLookup(Lookup.newBuilder().setPartition(partition));
+            duty.getHoldersList().forEach(holder -> channel.send(PeerId.of(holder), question));
+        }
+        return false;
+    }
+
+    private void publish() {
+        String problem = problem().orElse("");
+        if (isChanged || !problem.equals(published.holdings().getProblem())) {
+            isChanged = false;
+            Set<String> named = new TreeSet<>();
+            holdings.values()
+                    .forEach(holding -> named.addAll(holding.getMembers().getVotersList()));
+            published = new Published(
+                    published.version() + 1,
+                    Holdings.newBuilder()
+                            .addAllPartitions(holdings.values())
+                            .addAllNodes(named.stream()
+                                    .map(node -> channel.entry(PeerId.of(node)))
+                                    .toList())
+                            .setProblem(problem)
+                            .build());
+        }
+    }
+
+    /** Waits for a start or a deletion in progress, and closes the replicas. */
+    void close() {
+        isClosed = true;
+        lane.close();
+        replicas.closeAll();
+    }
+}

@@ -1,0 +1,178 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.PeerId;
+import io.consenso.partitions.internal.base.Channel;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.base.WantedList;
+import io.consenso.partitions.internal.plan.Planner;
+import io.consenso.partitions.proto.Assignment;
+import io.consenso.partitions.proto.Duty;
+import io.consenso.partitions.proto.Hello;
+import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.NodeState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Founds the directory, or continues it from a backup, on a node that follows none. Lane of the channel only.
+ *
+ * <p>The first wanted node proposes the founders. Each node stores one such promise, for good. The founders begin only when
+ * all wanted nodes have just answered with the same promise, and none has heard of a directory. So two lists that share a
+ * node cannot both found one.
+ */
+final class Bootstrap {
+    private final Settings settings;
+    private final String self;
+    private final LocalStore store;
+    private final Agent agent;
+    private final Map<String, Hello> answers = new TreeMap<>();
+    private boolean hasMetDirectory;
+    private boolean hasBegun;
+
+    Bootstrap(Settings settings, PeerId self, LocalStore store, Agent agent) {
+        this.settings = settings;
+        this.self = self.value();
+        this.store = store;
+        this.agent = agent;
+    }
+
+    /** Adds what this node knows. */
+    Hello.Builder describe(Hello.Builder hello) {
+        List<Holding> held = agent.published().holdings().getPartitionsList();
+        Predicate<Holding> isDirectory = holding -> holding.getPartition() == Names.DIRECTORY;
+        Predicate<Holding> isBackup = holding -> holding.getStage() == Holding.Stage.RESTORED;
+        Predicate<Holding> hasGroup =
+                holding -> holding.getStage() == Holding.Stage.MEMBER || holding.getStage() == Holding.Stage.OUTSIDE;
+        boolean holdsDirectory = held.stream().anyMatch(isDirectory.and(hasGroup.or(isBackup)));
+        return hello.addAllPromised(store.record().getPromisedList())
+                .setKnowsDirectory(holdsDirectory
+                        || store.record().hasDirectory()
+                        || held.stream().anyMatch(hasGroup))
+                .setHoldsDirectory(holdsDirectory)
+                .setHasBackups(held.stream().anyMatch(isBackup))
+                .setMayFound(settings.autopilots().mayFound());
+    }
+
+    void onHello(String from, Hello hello) {
+        hasMetDirectory |= hello.getKnowsDirectory();
+        if (hello.getAnswer()) {
+            answers.merge(
+                    from,
+                    hello,
+                    (known, arrived) -> arrived.getAskedAtNanos() - known.getAskedAtNanos() > 0 ? arrived : known);
+        }
+        if (hello.getPromisedCount() > 0
+                && !hasMetDirectory
+                && hello.getState().getLayout().equals(settings.layout())) {
+            agent.promise(hello.getPromisedList());
+        }
+    }
+
+    /** Takes the next step. Returns what this node waits for. */
+    String proceed(WantedList list, Hello own, long nowNanos) {
+        answers.values()
+                .removeIf(answer -> nowNanos - answer.getAskedAtNanos() > settings.freshNanos()
+                        || nowNanos - answer.getAskedAtNanos() < 0);
+        SortedMap<String, Hello> all = new TreeMap<>(answers);
+        all.put(self, own);
+        if (own.getHoldsDirectory() && isDirectoryRestored()) {
+            return obstacle(list, all).orElseGet(() -> restore(list, all));
+        } else if (hasMetDirectory || own.getKnowsDirectory()) {
+            return "the directory has no leader that this node can reach, so nothing moves. Start its nodes. If most of them"
+                    + " are lost, recover or restore the group "
+                    + settings.names().directory();
+        }
+        return obstacle(list, all).orElseGet(() -> found(list, all));
+    }
+
+    private boolean isDirectoryRestored() {
+        return agent.published().holdings().getPartitionsList().stream()
+                .anyMatch(held -> held.getPartition() == Names.DIRECTORY && held.getStage() == Holding.Stage.RESTORED);
+    }
+
+    private Optional<String> obstacle(WantedList list, Map<String, Hello> all) {
+        Map<String, NodeState> states = new TreeMap<>();
+        all.forEach((node, hello) -> states.put(node, hello.getState()));
+        states.keySet().retainAll(list.members().keySet());
+        List<String> silent = list.members().keySet().stream()
+                .filter(node -> !all.containsKey(node))
+                .toList();
+        return list.disagreement(self, settings, states)
+                .or(() -> silent.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of("waits for an answer from " + silent
+                                + ", which may have data; start all wanted members"));
+    }
+
+    private String restore(WantedList list, Map<String, Hello> all) {
+        List<String> others = all.keySet().stream()
+                .filter(node -> !node.equals(self))
+                .filter(node -> Stream.ofNullable(all.get(node))
+                        .anyMatch(hello -> hello.getHoldsDirectory() || hello.hasLeader()))
+                .toList();
+        String address = list.members().get(self);
+        if (address == null) {
+            return "has a restored directory, but is not among the wanted members";
+        } else if (!others.isEmpty()) {
+            return "does not use its restored directory, because " + others + " have one; delete the one that is wrong";
+        }
+        begin(List.of(Channel.entry(self, address)), false);
+        return "continues the directory from its backup";
+    }
+
+    private String found(WantedList list, Map<String, Hello> all) {
+        Map<String, String> zones = new TreeMap<>();
+        all.forEach((node, hello) -> zones.put(node, hello.getState().getZone()));
+        zones.keySet().retainAll(list.members().keySet());
+        Planner planner = new Planner(zones);
+        Optional<String> obstacle = planner.obstacle(settings.copies());
+        List<NodeEntry> promised = store.record().getPromisedList();
+        if (obstacle.isPresent()) {
+            return obstacle.get();
+        } else if (!all.values().stream().allMatch(Hello::getMayFound)
+                && all.values().stream().noneMatch(Hello::getHasBackups)) {
+            return "may not found the partitions; start the nodes that have the data, restore a backup, or allow founding";
+        } else if (all.values().stream().allMatch(hello -> hello.getPromisedCount() == 0)) {
+            if (list.members().firstKey().equals(self)) {
+                agent.promise(planner.directory(List.of(), settings.copies()).stream()
+                        .map(node -> Channel.entry(node, list.members().getOrDefault(node, "")))
+                        .toList());
+            }
+            return "waits until " + list.members().firstKey() + " has chosen the founders of the directory";
+        } else if (!all.values().stream()
+                .allMatch(hello -> hello.getPromisedList().equals(promised))) {
+            return "waits until all nodes agree on the founders of the directory. If this lasts, stop all, delete their data and start them";
+        }
+        List<String> founders = promised.stream().map(NodeEntry::getId).toList();
+        if (founders.contains(self)) {
+            begin(promised, true);
+        }
+        return "waits until " + founders
+                + " have founded the directory. If one of them is gone, stop all nodes, delete their data and start them";
+    }
+
+    private void begin(List<NodeEntry> founders, boolean mayFound) {
+        if (!hasBegun) {
+            hasBegun = true;
+            Duty.Builder duty = Duty.newBuilder()
+                    .setPartition(Names.DIRECTORY)
+                    .addAllWanted(founders.stream().map(NodeEntry::getId).toList())
+                    .setMayFound(mayFound);
+            agent.assign(
+                    Optional.empty(),
+                    Assignment.newBuilder()
+                            .addDuties(duty)
+                            .addAllNodes(founders)
+                            .build());
+        }
+    }
+}

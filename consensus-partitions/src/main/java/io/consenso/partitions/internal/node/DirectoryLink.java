@@ -1,0 +1,265 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.Status;
+import io.consenso.partitions.internal.base.Channel;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.base.WantedList;
+import io.consenso.partitions.internal.directory.Controller;
+import io.consenso.partitions.internal.directory.DirectoryMachine;
+import io.consenso.partitions.proto.Hello;
+import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.NodeRecord;
+import io.consenso.partitions.proto.NodeState;
+import io.consenso.partitions.proto.Packet;
+import io.consenso.partitions.proto.Reply;
+import io.consenso.partitions.proto.Report;
+import io.consenso.spi.Host;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the leader of the directory, reports to it, and passes its assignments to the agent. Runs the {@link Controller} while
+ * this node is that leader. Lane of the channel only, unless stated otherwise.
+ */
+final class DirectoryLink {
+    /** After this many intervals without a reply, the node looks for another leader. */
+    private static final int MISSED_REPLIES_MAX = 3;
+
+    /** During a long search, only each such round asks all nodes. */
+    private static final int BROADCAST_PERIOD = 4;
+
+    private final Settings settings;
+    private final Channel channel;
+    private final Host host;
+    private final PeerId self;
+    private final LocalStore store;
+    private final LocalReplicas replicas;
+    private final Agent agent;
+    private final ListReader reader;
+    private final Bootstrap bootstrap;
+
+    /** The nodes that have got a report in this interval. */
+    private final Set<PeerId> tried = new HashSet<>();
+
+    private Optional<Leading> leading = Optional.empty();
+    private Optional<PeerId> leader = Optional.empty();
+    private Optional<PeerId> foreignLeader = Optional.empty();
+    private Reply last = Reply.getDefaultInstance();
+    private long sequence;
+    private long answered;
+    private long assignmentVersion;
+    private int missedReplies;
+    private int searches;
+    private volatile Optional<String> advice = Optional.of("looks for the directory");
+    private volatile Optional<String> refusal = Optional.empty();
+
+    private record Leading(HeldReplica held, long epoch, Controller controller) {}
+
+    DirectoryLink(
+            Settings settings,
+            Channel channel,
+            Host host,
+            LocalStore store,
+            LocalReplicas replicas,
+            Agent agent,
+            ListReader reader) {
+        this.settings = settings;
+        this.channel = channel;
+        this.host = host;
+        this.store = store;
+        this.replicas = replicas;
+        this.agent = agent;
+        this.reader = reader;
+        self = channel.transport().self();
+        bootstrap = new Bootstrap(settings, self, store, agent);
+        sequence = host.random().nextLong();
+        answered = sequence;
+    }
+
+    /** Returns what the directory waits for, or why this node has none. Any thread. */
+    Optional<String> advice() {
+        return advice;
+    }
+
+    /** Returns why the directory does not accept this node. Any thread. */
+    Optional<String> refusal() {
+        return refusal;
+    }
+
+    Optional<PeerId> leader() {
+        return leader;
+    }
+
+    Optional<Controller> controller() {
+        return leading.map(Leading::controller);
+    }
+
+    void tick() {
+        tried.clear();
+        followLeadership();
+        controller().ifPresent(controller -> {
+            controller.tick();
+            greet(controller.silentNodes());
+        });
+        if (++missedReplies > MISSED_REPLIES_MAX) {
+            leader = Optional.empty();
+        }
+        leader.ifPresentOrElse(this::report, this::search);
+    }
+
+    private void followLeadership() {
+        Optional<HeldReplica> held = replicas.find(Names.DIRECTORY);
+        Optional<Status> status = held.map(own -> own.replica().status())
+                .filter(now -> now.role() == Role.LEADER && now.fault().isEmpty());
+        if (leading.isPresent()
+                && (status.isEmpty()
+                        || status.get().epoch() != leading.get().epoch()
+                        || !held.equals(Optional.of(leading.get().held())))) {
+            leading.get().controller().close();
+            leading = Optional.empty();
+        }
+        if (leading.isEmpty()
+                && status.isPresent()
+                && held.isPresent()
+                && held.get().machine() instanceof DirectoryMachine machine) {
+            leading = Optional.of(new Leading(
+                    held.get(),
+                    status.get().epoch(),
+                    new Controller(settings, held.get().replica(), machine, channel.lane(), reader::get)));
+        }
+    }
+
+    private void search() {
+        WantedList list = reader.get();
+        knownLeader().ifPresent(this::report);
+        List<NodeEntry> directory = agent.assignment().getDirectoryList();
+        if (directory.isEmpty() || ++searches % BROADCAST_PERIOD == 0) {
+            greet(list.members().keySet());
+        }
+        greet(directory.stream().map(node -> channel.connect(node).value()).toList());
+        String awaited = bootstrap.proceed(list, hello().build(), host.nanoTime());
+        advice = Optional.of(foreignLeader
+                .map(other -> other + " leads another directory than the one that " + self
+                        + " follows. Check the wanted members; to join that one, delete the data of " + self)
+                .orElse(awaited));
+    }
+
+    private Optional<PeerId> knownLeader() {
+        return leading.map(own -> self)
+                .or(() -> replicas.find(Names.DIRECTORY)
+                        .flatMap(held -> held.replica().status().leader()))
+                .or(() -> leader);
+    }
+
+    private NodeState.Builder state() {
+        NodeRecord record = store.record();
+        NodeState.Builder state = NodeState.newBuilder()
+                .setLayout(settings.layout())
+                .setCopies(settings.copies())
+                .setZone(settings.zone())
+                .setAddress(channel.transport().address())
+                .setList(reader.get().digest())
+                .setFounded(record.getFounded());
+        return record.hasDirectory() ? state.setDirectory(record.getDirectory()) : state;
+    }
+
+    private Hello.Builder hello() {
+        Hello.Builder hello = bootstrap.describe(Hello.newBuilder().setState(state()));
+        knownLeader().map(channel::entry).ifPresent(hello::setLeader);
+        return hello;
+    }
+
+    private void greet(Collection<String> nodes) {
+        if (!nodes.isEmpty()) {
+            Packet.Builder question = Packet.newBuilder().setHello(hello().setAskedAtNanos(host.nanoTime()));
+            nodes.stream()
+                    .map(PeerId::of)
+                    .filter(node -> !node.equals(self))
+                    .forEach(node -> channel.send(node, question));
+        }
+    }
+
+    void onHello(PeerId from, Hello hello) {
+        bootstrap.onHello(from.value(), hello);
+        if (!hello.getAnswer()) {
+            channel.send(
+                    from,
+                    Packet.newBuilder().setHello(hello().setAnswer(true).setAskedAtNanos(hello.getAskedAtNanos())));
+        }
+        if (!hello.getLeader().getId().equals(from.value())) {
+            leader = leader.filter(known -> !known.equals(from));
+        }
+        if (leader.isEmpty() && hello.hasLeader()) {
+            report(channel.connect(hello.getLeader()));
+        }
+    }
+
+    private void report(PeerId to) {
+        if (tried.add(to)) {
+            Agent.Published own = agent.published();
+            Report.Builder report = Report.newBuilder()
+                    .setSequence(++sequence)
+                    .setTicket(last.getTicket())
+                    .setState(state())
+                    .setHoldingsVersion(own.version())
+                    .setAssignmentVersion(assignmentVersion);
+            if (leader.isPresent() && own.version() != last.getHoldingsVersion()) {
+                report.setHoldings(own.holdings());
+            }
+            channel.send(to, Packet.newBuilder().setReport(report));
+        }
+    }
+
+    void onReport(PeerId from, Report report) {
+        followLeadership();
+        if (leading.isPresent()) {
+            channel.send(
+                    from,
+                    Packet.newBuilder().setReply(leading.get().controller().onReport(from.value(), report)));
+        } else if (from.equals(self)) {
+            leader = leader.filter(known -> !known.equals(self));
+        } else {
+            greet(List.of(from.value()));
+        }
+    }
+
+    void onReply(PeerId from, Reply reply) {
+        boolean isRecent = reply.getSequence() - answered > 0 && sequence - reply.getSequence() >= 0;
+        if (!isRecent || !leader.orElse(from).equals(from)) {
+            return;
+        } else if (!store.accepts(reply.getDirectory())) {
+            foreignLeader = Optional.of(from);
+            return;
+        }
+        foreignLeader = Optional.empty();
+        boolean isNewLeader = leader.isEmpty();
+        answered = reply.getSequence();
+        leader = Optional.of(from);
+        last = reply.toBuilder().clearAssignment().build();
+        missedReplies = 0;
+        searches = 0;
+        refusal = line(reply.getRefusal());
+        advice = refusal.or(() -> line(reply.getAdvice()));
+        if (reply.hasAssignment()) {
+            assignmentVersion = reply.getAssignmentVersion();
+            agent.assign(Optional.of(reply.getDirectory()), reply.getAssignment());
+        }
+        if (isNewLeader) {
+            tried.remove(from);
+            report(from);
+        }
+    }
+
+    private static Optional<String> line(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(ForeignText.line(text));
+    }
+}

@@ -1,0 +1,160 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.Role;
+import io.consenso.Standing;
+import io.consenso.Status;
+import io.consenso.autopilot.Autopilot;
+import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.partitions.internal.base.Identities;
+import io.consenso.partitions.proto.Duty;
+import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.Members;
+import io.consenso.runtime.Replica;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The replica of one partition, or of the directory, on this node. The lane of the agent changes it; any thread reads. */
+final class HeldReplica {
+    private final int partition;
+    private final boolean mayFound;
+    private final ReplicatedState machine;
+    private final Autopilot autopilot;
+    private final Set<String> consumers = new HashSet<>();
+    private volatile Map<PeerId, String> wanted = Map.of();
+    private volatile boolean serves;
+    private volatile boolean isReadable;
+
+    /** Starts the replica. Clients that pass the test are served from {@link #setServes} on. */
+    HeldReplica(
+            int partition,
+            ReplicatedState machine,
+            Replica.Builder replica,
+            AutopilotOptions options,
+            Consumer<Predicate<PeerId>> restriction,
+            Predicate<PeerId> isAllowed)
+            throws IOException {
+        this.partition = partition;
+        this.machine = machine;
+        mayFound = options.mayFound();
+        restriction.accept(client -> serves && isAllowed.test(client));
+        autopilot = Autopilot.start(replica.stateMachine(machine), this::readWanted, options);
+    }
+
+    private Map<PeerId, String> readWanted() throws IOException {
+        Map<PeerId, String> now = wanted;
+        if (now.isEmpty()) {
+            throw new IOException("the directory of the partitions has not named them yet");
+        }
+        return now;
+    }
+
+    Replica replica() {
+        return autopilot.replica();
+    }
+
+    ReplicatedState machine() {
+        return machine;
+    }
+
+    boolean mayFound() {
+        return mayFound;
+    }
+
+    Standing.Phase phase() {
+        return replica().standing().phase();
+    }
+
+    /** Returns the names of the consumers that the replica has. */
+    Set<String> consumers() {
+        return consumers;
+    }
+
+    boolean serves() {
+        return serves;
+    }
+
+    void setServes(boolean isConfirmed) {
+        serves = isConfirmed;
+    }
+
+    boolean isReadable() {
+        return isReadable;
+    }
+
+    void setReadable(boolean isVoterToStay) {
+        isReadable = isVoterToStay;
+    }
+
+    /** Returns whether the replica has a backup, or another group or history, in place of the one in the duty. */
+    boolean isForeignTo(Duty duty) {
+        return duty.hasIdentity()
+                && (phase() == Standing.Phase.RESTORED
+                        || replica()
+                                .identity()
+                                .filter(Identities.decode(duty.getIdentity())::differsFrom)
+                                .isPresent());
+    }
+
+    /** Gives the list to the autopilot, unless the directory knows less than this replica. Returns whether it has. */
+    boolean steer(Duty duty, Map<String, String> addresses, Status status) {
+        boolean isOutdated = isCommitted(status) && status.membership().index() > duty.getMembersIndex();
+        if (isOutdated || isForeignTo(duty)) {
+            return false;
+        }
+        Map<PeerId, String> next = new TreeMap<>();
+        duty.getWantedList().forEach(node -> next.put(PeerId.of(node), addresses.getOrDefault(node, "")));
+        if (!next.equals(wanted)) {
+            // The autopilot compares the same immutable map fastest.
+            wanted = Map.copyOf(next);
+        }
+        return true;
+    }
+
+    static boolean isCommitted(Status status) {
+        return status.membership().index() <= status.commitIndex();
+    }
+
+    /** Describes the replica. While old and new voters decide together, it names neither. */
+    Holding.Builder describe(Status status) {
+        Standing.Phase phase = phase();
+        Holding.Builder holding = Holding.newBuilder()
+                .setPartition(partition)
+                .setStage(Holding.Stage.valueOf(phase.name()))
+                .setReady(replica().healthWithoutAdvice().isReady())
+                .setServes(serves)
+                .setLeads(status.role() == Role.LEADER && status.fault().isEmpty())
+                .setEpoch(status.epoch());
+        replica().identity().map(Identities::encode).ifPresent(holding::setIdentity);
+        Membership members = status.membership();
+        if (phase == Standing.Phase.MEMBER
+                && isCommitted(status)
+                && members.change().filter(Membership.Change::isDecided).isEmpty()) {
+            Members.Builder committed = holding.getMembersBuilder().setIndex(members.index());
+            for (PeerId member : members.members().keySet()) {
+                if (members.isVoter(member)) {
+                    committed.addVoters(member.value());
+                } else {
+                    committed.addOthers(member.value());
+                }
+            }
+        }
+        return holding;
+    }
+
+    /** Closes the replicas without waiting for their removal. */
+    static void closeAll(Collection<HeldReplica> all) {
+        Replica.closeAll(all.stream().map(HeldReplica::replica).toList());
+        Autopilot.closeAll(all.stream().map(held -> held.autopilot).toList());
+    }
+}

@@ -1,0 +1,146 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.ForeignText;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.directory.DirectoryMachine;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeAccess;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/** Starts, closes and deletes the replicas of this node. The lane of the agent changes it; any thread reads. */
+final class LocalReplicas {
+    private static final Logger LOG = ForeignText.logger(LocalReplicas.class);
+
+    /** The directory neither sleeps nor slows down, because only heartbeats show that its leader is cut off. */
+    private static final Duration NEVER = Duration.ofDays(36_500);
+
+    private static final int ALL_GROUPS = 1 << 20;
+
+    private final Settings settings;
+    private final Application application;
+    private final Node node;
+    private final NodeAccess access;
+    private final ConcurrentNavigableMap<Integer, HeldReplica> running = new ConcurrentSkipListMap<>();
+
+    /** The nodes of this set. Without {@code servesClients}, they are the only clients. */
+    private final Set<PeerId> nodes = ConcurrentHashMap.newKeySet();
+
+    LocalReplicas(Settings settings, Application application, Node node, NodeAccess access) {
+        this.settings = settings;
+        this.application = application;
+        this.node = node;
+        this.access = access;
+        nodes.add(node.self());
+    }
+
+    void addNode(PeerId peer) {
+        nodes.add(peer);
+    }
+
+    NavigableMap<Integer, HeldReplica> all() {
+        return running;
+    }
+
+    Optional<HeldReplica> find(int partition) {
+        return Optional.ofNullable(running.get(partition));
+    }
+
+    /** @param onChange runs when the role, the leader or the members of the replica change */
+    HeldReplica start(int partition, boolean mayFound, Runnable onChange) throws IOException {
+        boolean isDirectory = partition == Names.DIRECTORY;
+        String group = settings.group(partition);
+        Replica.Builder replica = node.replica(group)
+                .engine(application.engine())
+                .options(
+                        isDirectory
+                                ? directoryOptions()
+                                : settings.replicas().toBuilder()
+                                        .servesClients(true)
+                                        .build())
+                .listener(new Changes(onChange));
+        application
+                .listeners()
+                .filter(any -> !isDirectory)
+                .ifPresent(listeners -> replica.listener(listeners.apply(partition)));
+        try {
+            HeldReplica held = new HeldReplica(
+                    partition,
+                    isDirectory
+                            ? new DirectoryMachine()
+                            : application.machines().create(partition),
+                    replica,
+                    settings.autopilots().withMayFound(mayFound),
+                    test -> access.restrictClients(group, test),
+                    client -> settings.replicas().servesClients() || nodes.contains(client));
+            running.put(partition, held);
+            return held;
+        } finally {
+            access.restrictClients(group, null);
+        }
+    }
+
+    private ReplicaOptions directoryOptions() {
+        return ReplicaOptions.builder()
+                .servesClients(settings.replicas().servesClients())
+                .libraryVersion(settings.replicas().libraryVersion())
+                .sleepAfter(NEVER)
+                .groupsAtFullSpeed(ALL_GROUPS)
+                .build();
+    }
+
+    void close(int partition) {
+        HeldReplica.closeAll(Stream.ofNullable(running.remove(partition)).toList());
+    }
+
+    void delete(int partition) throws IOException {
+        node.removeGroup(settings.group(partition));
+        LOG.info("{}/{}: has deleted its copy of {}", settings.names().set(), node.self(), Names.describe(partition));
+    }
+
+    void closeAll() {
+        List<HeldReplica> all = List.copyOf(running.values());
+        running.clear();
+        HeldReplica.closeAll(all);
+    }
+
+    private record Changes(Runnable onChange) implements ReplicaListener {
+        @Override
+        public void onRole(Role role, long epoch) {
+            onChange.run();
+        }
+
+        @Override
+        public void onLeader(Optional<PeerId> leader, long epoch) {
+            onChange.run();
+        }
+
+        @Override
+        public void onMembership(Membership membership) {
+            onChange.run();
+        }
+
+        @Override
+        public void onHalted(Throwable cause) {
+            onChange.run();
+        }
+    }
+}

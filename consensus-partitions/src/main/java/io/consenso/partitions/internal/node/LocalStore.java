@@ -1,0 +1,126 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.partitions.internal.base.Identities;
+import io.consenso.partitions.internal.base.Layouts;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.proto.Confirmation;
+import io.consenso.partitions.proto.Identity;
+import io.consenso.partitions.proto.Layout;
+import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.NodeRecord;
+import io.consenso.runtime.NodeAccess;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** What a node has stored of the partitions, and its {@link NodeRecord}. Any thread reads; the lane of the agent writes. */
+final class LocalStore {
+    private final Settings settings;
+    private final NodeAccess access;
+    private final SortedSet<Integer> found = new TreeSet<>();
+    private volatile NodeRecord record;
+    private volatile Map<Integer, Long> confirmed;
+
+    /** Changes nothing. Throws {@link IllegalArgumentException} if the data has another layout. */
+    LocalStore(Settings settings, NodeAccess access, PeerId self) throws IOException {
+        this.settings = settings;
+        this.access = access;
+        Optional<Bytes> stored = access.readRecord(settings.names().nodeRecord());
+        record = stored.isPresent()
+                ? NodeRecord.parseFrom(stored.get().asByteBuffer())
+                : NodeRecord.newBuilder().setLayout(settings.layout()).build();
+        confirmed = confirmedIn(record);
+        requireLayout(self, record.getLayout());
+        for (String group : access.storedGroups()) {
+            settings.names()
+                    .parse(group)
+                    .filter(named -> named.partition() < named.count())
+                    .ifPresent(named -> {
+                        requireLayout(
+                                self,
+                                settings.layout().toBuilder()
+                                        .setCount(named.count())
+                                        .build());
+                        found.add(named.partition());
+                    });
+            if (group.equals(settings.names().directory())) {
+                found.add(Names.DIRECTORY);
+            }
+        }
+    }
+
+    private void requireLayout(PeerId self, Layout stored) {
+        Optional<String> conflict = Layouts.conflict(self.value(), settings.layout(), "its data", stored);
+        if (conflict.isPresent()) {
+            throw new IllegalArgumentException(conflict.get());
+        }
+    }
+
+    private static Map<Integer, Long> confirmedIn(NodeRecord record) {
+        Map<Integer, Long> ids = new TreeMap<>();
+        record.getConfirmedList().forEach(each -> ids.put(each.getPartition(), each.getGroupId()));
+        return Collections.unmodifiableMap(ids);
+    }
+
+    /** Returns the partitions that the storage had at the start. */
+    SortedSet<Integer> foundAtStart() {
+        return found;
+    }
+
+    NodeRecord record() {
+        return record;
+    }
+
+    /** Returns the id of the group that may serve, by partition. */
+    Map<Integer, Long> confirmed() {
+        return confirmed;
+    }
+
+    /** Returns whether this node takes assignments from the directory: its own, or one that an operator has put in its place. */
+    boolean accepts(Identity directory) {
+        NodeRecord now = record;
+        return !now.hasDirectory()
+                || !Identities.differ(directory, now.getDirectory())
+                || Identities.isNewHistory(directory, now.getFormerDirectoriesList());
+    }
+
+    /** Binds this node to one set of founders of the directory, for good. */
+    void promise(List<NodeEntry> founders) throws IOException {
+        if (!founders.isEmpty() && record.getPromisedCount() == 0 && !record.hasDirectory()) {
+            save(record.toBuilder().addAllPromised(founders).build());
+        }
+    }
+
+    void follow(Identity directory, boolean isFounded, Map<Integer, Long> groupIds) throws IOException {
+        NodeRecord.Builder next =
+                record.toBuilder().clearPromised().clearConfirmed().setFounded(record.getFounded() || isFounded);
+        if (record.hasDirectory() && Identities.differ(directory, record.getDirectory())) {
+            next.clearFormerDirectories()
+                    .addAllFormerDirectories(Identities.plus(record.getFormerDirectoriesList(), record.getDirectory()));
+            next.setDirectory(directory);
+        } else if (Identities.confirms(directory, record.getDirectory()) || !record.hasDirectory()) {
+            next.setDirectory(directory);
+        }
+        groupIds.forEach((partition, id) -> next.addConfirmed(
+                Confirmation.newBuilder().setPartition(partition).setGroupId(id)));
+        save(next.build());
+    }
+
+    private void save(NodeRecord next) throws IOException {
+        if (!next.equals(record)) {
+            access.writeRecord(settings.names().nodeRecord(), Bytes.wrap(next.toByteArray()));
+            confirmed = confirmedIn(next);
+            record = next;
+        }
+    }
+}

@@ -1,0 +1,85 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.Health;
+import io.consenso.Standing;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.proto.Duty;
+import io.consenso.partitions.proto.NodeRecord;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Tells whether this node serves its share, and what the partitions wait for. Thread-safe. */
+record NodeHealth(
+        Settings settings, String self, LocalStore store, LocalReplicas replicas, Agent agent, DirectoryLink link) {
+
+    Optional<String> advice() {
+        return Stream.of(agent.problem().map(problem -> self + ": " + problem), link.advice(), mayNotFound())
+                .flatMap(Optional::stream)
+                .distinct()
+                .reduce((left, right) -> left + "; " + right);
+    }
+
+    private Optional<String> mayNotFound() {
+        NodeRecord record = store.record();
+        return record.hasDirectory()
+                        && !record.getFounded()
+                        && !settings.autopilots().mayFound()
+                ? Optional.of(self + " may not found the partitions; restore a backup, or allow founding")
+                : Optional.empty();
+    }
+
+    Health health() {
+        Map<Integer, Duty> duties = agent.duties();
+        SortedMap<Integer, String> problems = new TreeMap<>();
+        for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {
+            int partition = each.getKey();
+            HeldReplica held = each.getValue();
+            Health health = held.replica().health();
+            // The agent takes a replica from the map before it closes it.
+            if (!health.isLive() && replicas.find(partition).equals(Optional.of(held))) {
+                return new Health(false, health.problem().map(problem -> settings.group(partition) + ": " + problem));
+            }
+            Duty duty = duties.get(partition);
+            if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty)) {
+                health.problem()
+                        .or(() -> held.serves() ? Optional.empty() : Optional.of("the directory has not confirmed it"))
+                        .ifPresent(problem -> problems.put(partition, problem));
+            }
+        }
+        duties.values().stream()
+                .filter(duty ->
+                        isNeeded(duty) && replicas.find(duty.getPartition()).isEmpty())
+                .forEach(duty -> problems.put(duty.getPartition(), "not started"));
+        // Rule 5: the partitions serve without the directory.
+        problems.remove(Names.DIRECTORY);
+        return new Health(
+                true,
+                problem(problems)
+                        .map(problem ->
+                                problem + advice().map(text -> "; " + text).orElse("")));
+    }
+
+    /** A copy that only moves here is not needed yet. One that replaces a lost copy is. */
+    private boolean isNeeded(Duty duty) {
+        return duty.getWantedList().contains(self)
+                && (duty.getHoldersList().contains(self) || duty.getHoldersCount() < settings.copies());
+    }
+
+    private Optional<String> problem(SortedMap<Integer, String> problems) {
+        if (link.refusal().isPresent()) {
+            return Optional.of("the directory refuses this node");
+        } else if (!store.record().getFounded()) {
+            return Optional.of("the partitions are not founded, or this node has not joined them yet");
+        }
+        return problems.entrySet().stream()
+                .findFirst()
+                .map(first -> settings.group(first.getKey()) + ": " + first.getValue()
+                        + (problems.size() > 1 ? "; " + (problems.size() - 1) + " more partitions are not ready" : ""));
+    }
+}

@@ -1,0 +1,264 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.FeedHandler;
+import io.consenso.ForeignText;
+import io.consenso.Health;
+import io.consenso.PeerId;
+import io.consenso.autopilot.WantedMembers;
+import io.consenso.client.ClientOptions;
+import io.consenso.partitions.internal.base.Channel;
+import io.consenso.partitions.internal.base.Lanes;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.route.OwnReplicas;
+import io.consenso.partitions.internal.route.Router;
+import io.consenso.partitions.proto.Packet;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeAccess;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Connects the parts that run on each node, and ends them. Thread-safe. */
+public final class PartitionNode {
+    private static final Logger LOG = ForeignText.logger(PartitionNode.class);
+
+    private final Settings settings;
+    private final String name;
+    private final String self;
+    private final Host host;
+    private final NodeAccess access;
+    private final LocalStore store;
+    private final LocalReplicas replicas;
+    private final Channel channel;
+    private final ListReader reader;
+    private final Agent agent;
+    private final DirectoryLink link;
+    private final Lookups lookups;
+    private final NodeHealth health;
+    private final Router router;
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    private volatile boolean isDraining;
+    private volatile boolean isClosed;
+
+    // Lane only.
+    private Optional<String> advice = Optional.empty();
+    private Optional<String> logged = Optional.empty();
+    private long adviceSinceNanos;
+
+    private PartitionNode(Settings settings, Application application, Node node, WantedMembers wanted)
+            throws IOException {
+        this.settings = settings;
+        self = node.self().value();
+        name = settings.names().set() + "/" + self;
+        host = node.host();
+        access = new NodeAccess(node);
+        store = new LocalStore(settings, access, node.self());
+        replicas = new LocalReplicas(settings, application, node, access);
+        channel = new Channel(
+                node.transport(), host.lane(settings.names().set() + "-partitions"), settings.names(), true);
+        reader = new ListReader(settings, wanted, node, replicas::addNode);
+        agent = new Agent(settings, node, channel, store, replicas);
+        link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader);
+        lookups = new Lookups(channel, store, replicas, agent, reader, link);
+        health = new NodeHealth(settings, self, store, replicas, agent, link);
+        ReplicaOptions options = settings.replicas();
+        router = new Router(
+                channel,
+                host,
+                new ClientOptions(
+                        options.requestTimeout(),
+                        options.sessionTtl(),
+                        options.pendingCommandsMax(),
+                        options.pendingBytesMax()),
+                settings.count(),
+                new Own());
+    }
+
+    public static PartitionNode start(Settings settings, Application application, Node node, WantedMembers wanted)
+            throws IOException {
+        PartitionNode started = new PartitionNode(settings, application, node, wanted);
+        try {
+            // First the replicas: a node that answered before would seem to have no data.
+            started.agent.start();
+            started.channel.listenToNodes(started.new FromNodes());
+            if (settings.replicas().servesClients()) {
+                started.channel.listenToClients(started::onQuestion);
+            }
+        } catch (Throwable t) {
+            started.end();
+            throw t;
+        }
+        started.reader.start();
+        Lanes.repeat(started.channel.lane(), settings.intervalNanos(), started::tick);
+        return started;
+    }
+
+    public Router router() {
+        return router;
+    }
+
+    public Health health() {
+        return isClosed ? new Health(false, Optional.of("closed")) : health.health();
+    }
+
+    public Optional<String> advice() {
+        return health.advice();
+    }
+
+    public Optional<Replica> directory() {
+        return replicas.find(Names.DIRECTORY).map(HeldReplica::replica);
+    }
+
+    /** Returns the replicas that serve, by partition. */
+    public SortedMap<Integer, Replica> replicas() {
+        SortedMap<Integer, Replica> serving = new TreeMap<>();
+        replicas.all().tailMap(0).forEach((partition, held) -> {
+            if (held.serves()) {
+                serving.put(partition, held.replica());
+            }
+        });
+        return Collections.unmodifiableSortedMap(serving);
+    }
+
+    private void tick() {
+        link.tick();
+        logAdvice();
+        if (isDraining && isDrained()) {
+            drained.complete(true);
+        }
+    }
+
+    /** Warns only of what lasts, because each restart and each move causes a short wait. */
+    private void logAdvice() {
+        Optional<String> now = advice();
+        if (!now.equals(advice)) {
+            advice = now;
+            adviceSinceNanos = host.nanoTime();
+        } else if (!now.equals(logged) && host.nanoTime() - adviceSinceNanos >= 2 * settings.freshNanos()) {
+            logged = now;
+            now.ifPresentOrElse(
+                    text -> LOG.warn("{}: {}", name, text), () -> LOG.info("{}: waits for nothing any more", name));
+        }
+    }
+
+    /** If the source fails, its last list counts. */
+    private boolean isDrained() {
+        Map<String, String> wanted = reader.get().members();
+        boolean isNeeded = agent.published().holdings().getPartitionsCount() > 0
+                || agent.duties().values().stream()
+                        .anyMatch(duty -> duty.getWantedList().contains(self))
+                || store.record().getPromisedList().stream()
+                        .anyMatch(founder -> founder.getId().equals(self));
+        return wanted.isEmpty() || wanted.containsKey(self) || !isNeeded;
+    }
+
+    public void close() {
+        if (isClosing.compareAndSet(false, true)) {
+            Surroundings.runOnPlatformThread(host, () -> {
+                drain();
+                end();
+            });
+        }
+    }
+
+    private void drain() {
+        long timeoutNanos = settings.drainTimeout().toNanos();
+        // The list may have changed a moment ago.
+        host.await(reader.readNow(), Math.min(settings.settleNanos(), timeoutNanos));
+        if (!isDrained()) {
+            LOG.info("{}: is not wanted any more, and stops when its copies have moved", name);
+            isDraining = true;
+            host.await(drained, timeoutNanos);
+            if (!drained.isDone()) {
+                LOG.warn(
+                        "{}: stops before its copies have moved: {}",
+                        name,
+                        advice().orElse("they need more time; raise drainTimeout"));
+            }
+        }
+    }
+
+    private void end() {
+        isClosed = true;
+        router.close();
+        channel.close();
+        channel.lane().close();
+        reader.close();
+        agent.close();
+    }
+
+    /** Takes the packets that a remote client may send. */
+    private void onQuestion(PeerId from, Packet packet) {
+        if (packet.hasLookup()) {
+            lookups.onLookup(from, packet.getLookup());
+        } else if (packet.hasPlacementQuery()) {
+            lookups.onPlacementQuery(from, packet.getPlacementQuery());
+        }
+    }
+
+    private final class FromNodes implements Channel.Handler {
+        @Override
+        public void onPacket(PeerId from, Packet packet) {
+            replicas.addNode(from);
+            if (packet.hasHello()) {
+                link.onHello(from, packet.getHello());
+            } else if (packet.hasReport()) {
+                link.onReport(from, packet.getReport());
+            } else if (packet.hasReply()) {
+                link.onReply(from, packet.getReply());
+            } else if (!packet.getPlacementReply().getOrigin().isEmpty()) {
+                lookups.passOn(packet.getPlacementReply());
+            } else if (packet.hasLocated()) {
+                agent.onLocated(packet.getLocated());
+                router.onPacket(from, packet);
+            } else if (packet.hasPlacementReply()) {
+                router.onPacket(from, packet);
+            } else {
+                onQuestion(from, packet);
+            }
+        }
+    }
+
+    private final class Own implements OwnReplicas {
+        @Override
+        public Optional<Replica> readable(int partition) {
+            return replicas.find(partition).filter(HeldReplica::isReadable).map(HeldReplica::replica);
+        }
+
+        @Override
+        public void consume(int partition, String consumer, FeedHandler<Bytes> handler) {
+            if (isClosed) {
+                throw new ConsensusException.Halted("the partitions are closed in this process");
+            }
+            agent.consume(partition, consumer, handler);
+        }
+
+        @Override
+        public void send(String group, Bytes frame) {
+            access.sendToReplica(group, frame);
+        }
+
+        @Override
+        public void receive(String group, @Nullable Consumer<Bytes> client) {
+            access.receiveFromReplica(group, client);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.route;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.GroupCalls;
+import io.consenso.GroupPosition;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.RequestFuture;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.partitions.internal.base.Channel;
+import io.consenso.partitions.internal.base.Lanes;
+import io.consenso.partitions.internal.base.Layouts;
+import io.consenso.partitions.proto.Packet;
+import io.consenso.partitions.proto.Picture;
+import io.consenso.runtime.Replica;
+import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+
+/**
+ * Passes calls to the partitions, through one {@link Client} for each that is used. Nodes do that, too: the session of a
+ * client outlives every replica, so a move ends no command and keeps their order. Thread-safe.
+ */
+public final class Router implements Channel.Handler {
+    /** A client waits up to a second for its session to end, so many close at a time. */
+    private static final int CLOSING_LANES_MAX = 64;
+
+    private static final long CLOSE_NANOS_MAX = Duration.ofSeconds(6).toNanos();
+
+    private final Channel channel;
+    private final Host host;
+    private final ClientOptions options;
+    private final OwnReplicas own;
+    private final Surroundings surroundings = Surroundings.capture();
+    private final Host.Lane callbacks;
+    private final Host.Lane replies;
+    private final Locator locator;
+    private final AwaitedLayout layout;
+    private final PlacementQueries placements;
+    private final Map<Integer, Client> clients = new ConcurrentHashMap<>();
+
+    /** Guarded by this. */
+    private boolean isClosed;
+
+    /** @param count the number of partitions, or 0 if a node must tell it */
+    public Router(Channel channel, Host host, ClientOptions options, int count, OwnReplicas own) {
+        this.channel = channel;
+        this.host = host;
+        this.options = options;
+        this.own = own;
+        callbacks = surroundings.around(host.lane(channel.names().set() + "-callbacks"));
+        replies = host.lightLane(channel.names().set() + "-replies");
+        locator = new Locator(channel, host, replies);
+        layout = new AwaitedLayout(count, channel, locator, host, options, callbacks);
+        placements = new PlacementQueries(channel, locator, host, options.requestTimeout(), callbacks);
+    }
+
+    static ConsensusException closed() {
+        return new ConsensusException.Halted("the partitions are closed in this process");
+    }
+
+    public GroupCalls of(Bytes key) {
+        Objects.requireNonNull(key);
+        return new RoutedCalls(this, count -> Layouts.partitionOf(key, count));
+    }
+
+    public GroupCalls partition(int number) {
+        Layouts.requirePartition(number, layout.count() == 0 ? Layouts.COUNT_MAX : layout.count());
+        return new RoutedCalls(this, count -> Layouts.requirePartition(number, count));
+    }
+
+    public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
+        return layout.call(
+                query.length(),
+                mode.timeout().orElse(timeout()),
+                count -> Relays.all(IntStream.range(0, count)
+                        .mapToObj(partition -> query(partition, query, mode))
+                        .toList()));
+    }
+
+    public CompletableFuture<Picture> placement() {
+        return placements.begin();
+    }
+
+    AwaitedLayout layout() {
+        return layout;
+    }
+
+    OwnReplicas own() {
+        return own;
+    }
+
+    Duration timeout() {
+        return options.requestTimeout();
+    }
+
+    GroupPosition position(int partition) {
+        Client client = clients.get(partition);
+        return client == null ? GroupPosition.ZERO : client.position();
+    }
+
+    CompletableFuture<Bytes> query(int partition, Bytes query, ReadMode mode) {
+        boolean needsLeader = mode.ageMax().filter(Duration::isZero).isPresent();
+        Optional<Replica> near = needsLeader ? Optional.empty() : own.readable(partition);
+        if (near.isEmpty()) {
+            return client(partition).query(query, mode);
+        }
+        CompletableFuture<Bytes> answer = new RequestFuture<>();
+        CompletableFuture<Bytes> local = near.get().query(query, mode);
+        RequestFuture.whenDone(answer, (value, failure) -> local.cancel(false));
+        var unused = local.whenComplete((value, failure) -> {
+            if (failure instanceof ConsensusException.Halted) {
+                // The replica has left meanwhile.
+                Relays.pass(layout.call(0, timeout(), count -> client(partition).query(query, mode)), answer);
+            } else {
+                Relays.complete(answer, value, failure);
+            }
+        });
+        return answer;
+    }
+
+    Client client(int partition) {
+        Client known = clients.get(partition);
+        return known != null
+                ? known
+                : Surroundings.callOnPlatformThread(host, () -> surroundings.call(() -> open(partition)));
+    }
+
+    private synchronized Client open(int partition) {
+        if (isClosed) {
+            throw closed();
+        }
+        return clients.computeIfAbsent(partition, first -> {
+            String group = channel.names().group(partition, layout.count());
+            Client client = Client.open(
+                    new HolderTransport(channel, group, locator.search(partition), own), group, options, host);
+            // Otherwise each node would need a restart after the restore of one partition.
+            return channel.isNode() ? client.followNewHistories() : client;
+        });
+    }
+
+    @Override
+    public void onPacket(PeerId from, Packet packet) {
+        if (packet.hasLocated()) {
+            locator.onLocated(from, packet.getLocated());
+            layout.onLocated(packet.getLocated());
+        } else if (packet.hasPlacementReply()) {
+            placements.onReply(packet.getPlacementReply());
+        }
+    }
+
+    @Override
+    public void onDisconnect(PeerId peer) {
+        locator.onDisconnect(peer);
+    }
+
+    @Override
+    public void onRefusal(String reason) {
+        layout.onRefusal(reason);
+    }
+
+    /** Fails what is unanswered, and gives the sessions back. Does not close the channel, which that needs. */
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        layout.close();
+        placements.close();
+        Queue<Client> open = new ConcurrentLinkedQueue<>(new TreeMap<>(clients).values());
+        CompletableFuture<?>[] closing = IntStream.range(0, Math.min(open.size(), CLOSING_LANES_MAX))
+                .mapToObj(lane -> closeOnNewLane(open))
+                .toArray(CompletableFuture<?>[]::new);
+        host.awaitUninterruptibly(CompletableFuture.allOf(closing), CLOSE_NANOS_MAX);
+        replies.close();
+        callbacks.close(Locator.RETRY_NANOS);
+    }
+
+    private CompletableFuture<Boolean> closeOnNewLane(Queue<Client> open) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Host.Lane lane = host.lane(channel.names().set() + "-close");
+        lane.defer(() -> {
+            for (Client client = open.poll(); client != null; client = open.poll()) {
+                Lanes.runLogged(client::close);
+            }
+            lane.close();
+            done.complete(true);
+        });
+        return done;
+    }
+}
