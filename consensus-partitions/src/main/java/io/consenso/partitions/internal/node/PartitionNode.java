@@ -24,6 +24,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,7 @@ import org.slf4j.Logger;
 /** Connects the parts that run on each node, and ends them. Thread-safe. */
 public final class PartitionNode {
     private static final Logger LOG = ForeignText.logger(PartitionNode.class);
+    private static final long WARN_AFTER_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final Settings settings;
     private final String name;
@@ -146,13 +148,13 @@ public final class PartitionNode {
         }
     }
 
-    /** Warns only of what lasts, because each restart and each move causes a short wait. */
+    /** Warns only of what lasts, because each restart, election and move causes a short wait. */
     private void logAdvice() {
         Optional<String> now = advice();
         if (!now.equals(advice)) {
             advice = now;
             adviceSinceNanos = host.nanoTime();
-        } else if (!now.equals(logged) && host.nanoTime() - adviceSinceNanos >= 2 * settings.freshNanos()) {
+        } else if (!now.equals(logged) && host.nanoTime() - adviceSinceNanos >= WARN_AFTER_NANOS) {
             logged = now;
             now.ifPresentOrElse(
                     text -> LOG.warn("{}: {}", name, text), () -> LOG.info("{}: waits for nothing any more", name));

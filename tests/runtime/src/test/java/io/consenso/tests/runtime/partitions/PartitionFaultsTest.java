@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PartitionFaultsTest extends PartitionedTest {
     private static final int[] ALL = {1, 2, 3, 4, 5, 6};
 
     @Test
+    @Tag("long")
     void crashesCutsLostDisksAndChangingListsLoseNothing() {
         long first = Long.getLong("consenso.seed", 1);
         for (long seed = first; seed < first + Seeds.share(Integer.getInteger("consenso.seeds", 10)); seed++) {

@@ -27,7 +27,7 @@ class PartitionInputTest extends PartitionedTest {
         for (int node : nodes) {
             awaitAdvice(node, message);
         }
-        cluster.run(3_000);
+        cluster.run(7_000);
         for (int node : nodes) {
             assertThat(cluster.on(node).health().problem().orElseThrow()).contains(message);
             assertThat(cluster.node(node).storage().groups()).isEmpty();
