@@ -64,6 +64,7 @@ class PartitionMovesTest extends PartitionedTest {
     }
 
     @Test
+    @Tag("long")
     void threeNodesBecomeSixAndThreeUnderLoad() {
         prepare(2);
         growAndShrink();
