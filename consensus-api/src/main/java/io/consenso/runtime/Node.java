@@ -104,13 +104,14 @@ public final class Node implements AutoCloseable {
             PeerId self = transport.self();
             Storage opened = storage.open(self);
             LogLane log = new LogLane(opened, host);
-            Node node = new Node(
-                    NodeResources.of(new AddressBook(self, transport), opened, host, log, budget), false, () -> {
-                        try (opened) {
-                            transport.close();
-                            log.close();
-                        }
-                    });
+            NodeResources resources = NodeResources.of(
+                    new AddressBook(self, transport), opened, host, log, budget, options.snapshotBytesPerSecond());
+            Node node = new Node(resources, false, () -> {
+                try (opened) {
+                    transport.close();
+                    log.close();
+                }
+            });
             opened.onSnapshotNeeded(node::snapshotNeeded);
             opened.onCompactionAdvised(node::compactionAdvised);
             return node;
