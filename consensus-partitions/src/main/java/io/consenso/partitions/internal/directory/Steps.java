@@ -102,7 +102,8 @@ final class Steps {
 
     private Row grow(Row row, List<String> target, String leader) {
         Optional<String> joining = target.stream()
-                .filter(node -> !row.getWantedList().contains(node) && isClean(row, node))
+                .filter(node -> !row.getWantedList().contains(node))
+                .filter(node -> isClean(row, node) || isStillHolder(row, node))
                 .filter(node ->
                         receiving.getOrDefault(node, 0) < MOVES_MAX && sending.getOrDefault(leader, 0) < MOVES_MAX)
                 .findFirst();
@@ -117,9 +118,12 @@ final class Steps {
 
     /** Rule 4: a partition comes to a node only after that node has reported that it has nothing of it. */
     private boolean isClean(Row row, String node) {
-        return survey.answers(node)
-                && !survey.of(row.getPartition()).containsKey(node)
-                && !row.getHoldersList().contains(node);
+        return survey.answers(node) && !survey.of(row.getPartition()).containsKey(node);
+    }
+
+    /** The autopilot does not remove a leaving copy while its successor is gone, so that copy will never be clean. */
+    private boolean isStillHolder(Row row, String node) {
+        return survey.answers(node) && row.getHoldersList().contains(node);
     }
 
     private Row shrink(Row row, List<String> surplus, boolean mayBegin) {

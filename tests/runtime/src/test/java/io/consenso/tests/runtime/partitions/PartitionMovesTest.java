@@ -80,6 +80,23 @@ class PartitionMovesTest extends PartitionedTest {
 
     @Test
     @Tag("long")
+    void aLeavingCopyStaysIfItsSuccessorIsGoneAndThePlanGoesBack() {
+        prepare(1);
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+        cluster.want(1, 2, 4);
+        cluster.boot(4);
+        cluster.awaitPlacement(
+                placement -> !placement.partitions().get(0).leaving().isEmpty());
+        cluster.crash(4);
+        cluster.want(1, 2, 3);
+        cluster.awaitSettled();
+        assertThat(cluster.deletions()).doesNotContain("n3 " + cluster.group(0));
+        addToAll(cluster.member(3), 2);
+    }
+
+    @Test
+    @Tag("long")
     void aHundredNodesGetTenMore() {
         prepare(Integer.getInteger("consenso.partitions", 200));
         cluster.autopilots = AutopilotOptions.defaults();
