@@ -237,9 +237,11 @@ public final class Controller {
                 .toList();
         Set<String> named = new HashSet<>();
         Stream.concat(table.rows().values().stream(), changed.stream()).forEach(row -> named.addAll(Table.named(row)));
+        // The flag makes the ids in all rows final, so it waits for their corrections.
+        boolean endsFounding = changed.size() < CHANGED_ROWS_MAX && (round.isFounded() || hasAllIdentities(round));
         TableHeader header = table.header().toBuilder()
                 .setLayout(settings.layout())
-                .setFounded(round.isFounded() || hasAllIdentities(round))
+                .setFounded(table.header().getFounded() || endsFounding)
                 .clearNodes()
                 .addAllNodes(nodes.values().stream()
                         .filter(node -> node.getWanted() || named.contains(node.getId()))

@@ -30,7 +30,10 @@ final class Corrections {
             // A silent node may know that the founding has ended.
             return row;
         }
-        Row corrected = row;
+        // Rule 2: a backup from before the end of the founding may name a group that was replaced before it served.
+        boolean isTentative = isFounded && !round.table().header().getFounded() && !round.isConfirmed(row);
+        Row corrected =
+                isTentative && !isDirectory ? row.toBuilder().clearIdentity().build() : row;
         for (Holding holding : survey.of(row.getPartition()).values()) {
             if (holding.getLeads()
                     && holding.hasMembers()
@@ -74,7 +77,9 @@ final class Corrections {
         boolean mayHaveServed = leader.getServes()
                 || (knownId == 0
                         && hasHeardAll
-                        && survey.of(row.getPartition()).values().stream().noneMatch(Holding::getServes));
+                        && survey.of(row.getPartition()).values().stream()
+                                .filter(Holding::getServes)
+                                .noneMatch(other -> Identities.differ(other.getIdentity(), leader.getIdentity())));
         return (isNewHistory && row.getRestoring()) || (mayHaveServed && (knownId == 0 || !round.isConfirmed(row)));
     }
 

@@ -11,6 +11,8 @@ import io.consenso.runtime.Backup;
 import io.consenso.testkit.simulation.FrameFilter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -133,6 +135,43 @@ class PartitionDirectoryTest extends PartitionedTest {
         cluster.run(10_000);
         assertThat(cluster.replicasOf(cluster.group(0))).isEmpty();
         assertThat(cluster.await(cluster.member(holder).read(1))).isEqualTo(1);
+    }
+
+    @Test
+    void oneFromDuringTheFoundingDoesNotBringBackAGroupThatWasReplaced() {
+        prepare(2);
+        AtomicBoolean mayEnd = new AtomicBoolean();
+        cluster.settings = (number, builder) -> builder.copies(1).stateMachine(partition -> {
+            if (partition == 1 && !mayEnd.get()) {
+                throw new IOException("not yet");
+            }
+            return new Tally();
+        });
+        cluster.want(1, 2, 3, 4);
+        cluster.boot(1, 2, 3, 4);
+        Placement begun = cluster.awaitPlacement(placement -> identities(placement)
+                .get(0)
+                .filter(identity -> identity.groupId() != 0)
+                .isPresent());
+        byte[] old = cluster.backup(-1);
+        int replaced = numbers(holders(begun).get(0))[0];
+        int[] others =
+                IntStream.rangeClosed(1, 4).filter(node -> node != replaced).toArray();
+        cluster.crash(replaced);
+        cluster.want(others);
+        mayEnd.set(true);
+        Placement before = cluster.awaitSettled();
+        assertThat(identities(before).get(0)).isNotEqualTo(identities(begun).get(0));
+        addToAll(cluster.member(others[0]), 1);
+
+        loseDirectory();
+        cluster.offline(replaced, storage -> storage.removeGroup(cluster.group(-1)));
+        cluster.restore(others[0], -1, old);
+        cluster.boot(1, 2, 3, 4);
+        cluster.run(10_000);
+        assertThat(cluster.on(replaced).replicas()).isEmpty();
+        assertThat(identities(cluster.awaitPlacement(any -> true))).isEqualTo(identities(before));
+        addToAll(cluster.client(others[0]), 2);
     }
 
     @Test
