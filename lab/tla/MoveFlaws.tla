@@ -1,0 +1,29 @@
+----------------------------- MODULE MoveFlaws -----------------------------
+(* Definitions that replace parts of Move. checks.txt says which, and what TLC must then find. *)
+EXTENDS Move
+
+Always == TRUE
+Always1(a) == TRUE
+Always2(a, b) == TRUE
+Never1(a) == FALSE
+Never2(a, b) == FALSE
+
+TrustsDuty(n, i) == i = 0
+
+AnyThatAnswers(n) == n \notin Silent
+
+OnlyClean(n) == said[n] = "nothing" /\ n \notin Holders
+
+NoTickets(message, nodes) == ~message.isReport /\ DOMAIN message.content \cap nodes # {}
+
+NoSequence(message, nodes) == message.isReport /\ DOMAIN message.content \cap nodes # {}
+
+TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i), dropped |-> {}, isConfirmed |-> TRUE]
+
+ExplainsAll(voters) == row.isConfirmed
+
+IgnoresDropped(voters) == row.isConfirmed /\ voters \subseteq Holders \cup row.wanted
+
+(* No flaw, but a bound: no autopilot has anything to do. *)
+IsAtRest == decided = {} /\ Joining = {} /\ \A n \in Voters : list[n] = Voters
+=============================================================================
