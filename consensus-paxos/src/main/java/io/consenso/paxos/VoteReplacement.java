@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.LostEntry;
 import io.consenso.engine.LostEntry.Report;
+import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.paxos.internal.log.HardState;
 import io.consenso.paxos.internal.quorum.Configurations;
@@ -111,13 +112,25 @@ final class VoteReplacement {
 
     /** Returns the reports of the other voters if they meet every write quorum of the slot; otherwise none. */
     private List<Report> deciding(Membership members) {
-        List<Report> voters = lost.ofAllVoters(members);
         Configurations configurations = new Configurations(lost.self(), any -> false, options, members);
         Quorums quorums = configurations.at(lost.index());
+        List<Report> voters = lost.ofAllVoters(awaited(configurations));
         // Otherwise they elect a leader. Until then, a removed one could still count the lost vote.
         boolean isNeeded = isNeeded(configurations.at(0)) || isNeeded(configurations.at(Long.MAX_VALUE));
         List<PeerId> reporting = voters.stream().map(Report::peer).toList();
         return isNeeded && quorums.meetsEveryQ2(reporting) ? voters : List.of();
+    }
+
+    /**
+     * Returns the members whose voters must report. Those that leave may be gone, although no peer knows yet that the
+     * change is complete. They are not needed in a slot of the new voters, if these elect a leader only all together:
+     * that leader hears of each value that an old one could still choose with the lost vote.
+     */
+    private Membership awaited(Configurations configurations) {
+        long lastOfOld = configurations.lastOfOldVoters();
+        return 0 < lastOfOld && lastOfOld < lost.index() && isNeeded(configurations.at(lost.index()))
+                ? MembershipChange.complete(configurations.membership(), lost.index())
+                : configurations.membership();
     }
 
     private boolean isNeeded(Quorums quorums) {

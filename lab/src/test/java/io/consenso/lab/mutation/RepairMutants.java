@@ -165,6 +165,13 @@ final class RepairMutants {
                         "true",
                         "LostEntryTest#anEntryStaysIfTheOthersCanElectALeader"),
                 mutant(
+                        "vote-given-up-without-a-leaving-leader",
+                        "A voter that leaves must report unless the new voters elect a leader only all together.",
+                        "paxos/VoteReplacement",
+                        " && isNeeded(configurations.at(lost.index()))",
+                        "",
+                        "LostEntryTest#paxosWaitsForAVoterThatLeavesIfTheNewOnesAreThree"),
+                mutant(
                         "entry-given-up-without-all-voters",
                         "An entry is given up only when all voters with data have reported.",
                         "engine/LostEntry",

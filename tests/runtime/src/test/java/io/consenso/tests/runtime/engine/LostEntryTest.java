@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the engines give up entry 3 of replica a, which has it from epoch 5, and has stored epoch 9. */
@@ -99,6 +100,39 @@ class LostEntryTest {
             assertThat(decide(engine, report(B, growing, 1, 1), report(C, growing, 1, 1)))
                     .isNotEqualTo(Log.Batch.EMPTY);
         });
+    }
+
+    /** With a window of one slot, the new voters of entry 1 decide in slot 3, and those of entry 2 in slot 4. */
+    @Test
+    void paxosWaitsForAVoterThatLeavesOnlyInItsSlots() {
+        assertThat(decideInNarrowWindow(changing(THREE, 1, A, B), B).entries())
+                .containsExactly(new Entry(3, 1, Entry.Kind.NOOP, Bytes.EMPTY));
+        assertThat(decideInNarrowWindow(changing(THREE, 2, A, B), B)).isEqualTo(Log.Batch.EMPTY);
+    }
+
+    /** Voter d may still lead and count the lost vote, and the new voters could elect a leader that lacks it. */
+    @Test
+    void paxosWaitsForAVoterThatLeavesIfTheNewOnesAreThree() {
+        PeerId d = PeerId.of("d");
+        Membership.Change change = new Membership.Change(new TreeSet<>(THREE.voters()), new TreeSet<>(), true);
+        Membership replacing = new Membership(
+                1,
+                new TreeSet<>(List.of(A, d)),
+                new TreeSet<>(),
+                Optional.of(change),
+                Membership.of(List.of(A, B, C, d)).members(),
+                4);
+        assertThat(decideInNarrowWindow(replacing, B, C)).isEqualTo(Log.Batch.EMPTY);
+        assertThat(decideInNarrowWindow(replacing, B, C, d)).isNotEqualTo(Log.Batch.EMPTY);
+    }
+
+    /** The peers lack entry 3, and know that the members are chosen. */
+    private static Log.Batch decideInNarrowWindow(Membership members, PeerId... peers) {
+        Report[] reports = Stream.of(peers)
+                .map(peer ->
+                        new Report(peer, Optional.of(members), members.index(), 0, 2, Map.of(2L, 1L), Optional.empty()))
+                .toArray(Report[]::new);
+        return decide(Paxos.engine(PaxosOptions.builder().slotsMax(1).build()), reports);
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests repairs after a power failure, when the intact voters are too few to elect a leader. */
@@ -317,6 +318,33 @@ class RepairWithoutLeaderTest extends ReplicaTest {
 
         assertThat(cluster.halted()).isEmpty();
         assertThat(propose(intact, "next")).isGreaterThan(unanswered.isCompletedExceptionally() ? 5 : 6);
+    }
+
+    /** Only the damaged replica has known that the removal is committed. */
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aRepairDoesNotWaitForARemovedVoter(Protocol engine) {
+        protocol = engine;
+        PeerId leader = start(3);
+        PeerId intact = others(leader).get(0);
+        PeerId removed = others(leader).get(1);
+        write(leader, 5);
+        var unused = cluster.changeMembership(leader, members -> members.without(removed));
+        runUntil(() -> !cluster.status(leader).membership().contains(removed)
+                && cluster.status(leader).membership().index()
+                        <= cluster.status(leader).commitIndex());
+        others(leader).forEach(cluster::crash);
+        var unanswered = send(leader, "never committed");
+        run(20);
+        crashAll();
+        assertThat(last(leader)).isGreaterThan(last(intact));
+        damage(leader, last(leader), last(leader));
+
+        List.of(leader, intact).forEach(this::restart);
+
+        runUntil(() -> cluster.leader().isPresent());
+        assertThat(propose(cluster.leader().orElseThrow(), "next")).isEqualTo(6);
+        assertThat(unanswered).isCompletedExceptionally();
     }
 
     @Test
