@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Writes and reads on every replica, whether it is a member or not, and gives the answers to the ledger. */
 final class Clients {
@@ -27,6 +28,13 @@ final class Clients {
     private long requests;
     private long mark;
     private boolean isReadDue;
+
+    /** A history, and the highest position that its clients had seen when a request began. */
+    private record Asked(History history, long seen) {
+        Asked(History history) {
+            this(history, history.ledger().seen());
+        }
+    }
 
     /** The requests on one replica, or through the remote client. */
     private final class User {
@@ -44,15 +52,19 @@ final class Clients {
             return peer.equals(RemoteProcess.ID);
         }
 
-        /** Returns the history that must answer. The remote client stays with the first one. */
-        History expected() {
-            return isRemote() ? group.firstHistory() : group.history(peer);
+        /**
+         * Begins a request, and returns what its answer must fit. The remote client stays with the first history. A
+         * replica that waits to join may enter that one before it answers.
+         */
+        Supplier<Asked> ask() {
+            Asked first = new Asked(group.firstHistory());
+            Asked own = isRemote() ? first : new Asked(group.history(peer));
+            return () -> group.disks().isInOldGroup(peer) ? first : own;
         }
 
         void write() {
             long command = ++requests;
-            History asked = expected();
-            long seen = asked.ledger().seen();
+            Supplier<Asked> begun = ask();
             Bytes payload = Bytes.ofLong(command);
             writes++;
             var unused = (isRemote()
@@ -60,40 +72,41 @@ final class Clients {
                             : group.cluster().propose(peer, payload))
                     .whenComplete((bytes, failure) -> {
                         writes--;
+                        Asked asked = begun.get();
                         if (failure == null && isOf(asked, bytes)) {
-                            asked.ledger().written(peer, command, seen, position(bytes));
+                            asked.history.ledger().written(peer, command, asked.seen, position(bytes));
                             lastWritten = Math.max(lastWritten, command);
                             acknowledged(command);
                         } else if (failure instanceof ConsensusException refusal && !refusal.mayBeApplied()) {
-                            asked.ledger().refused(command);
+                            asked.history.ledger().refused(command);
                         }
                     });
         }
 
         void read(ReadMode mode) {
             long request = ++requests;
-            History asked = expected();
-            long seen = asked.ledger().seen();
+            Supplier<Asked> begun = ask();
 
             var unused = (isRemote()
                             ? group.remote().call(client -> client.query(Bytes.EMPTY, mode))
                             : group.cluster().query(peer, Bytes.EMPTY, mode))
                     .whenComplete((bytes, failure) -> {
+                        Asked asked = begun.get();
                         if (failure == null && isOf(asked, bytes)) {
                             String name = mode.trustsLease() ? "lease" : "linearizable";
-                            asked.ledger().read(peer, name, seen, position(bytes));
+                            asked.history.ledger().read(peer, name, asked.seen, position(bytes));
                             lastRead = Math.max(lastRead, request);
                         }
                     });
         }
 
-        private boolean isOf(History asked, Bytes reply) {
+        private boolean isOf(Asked asked, Bytes reply) {
             int answered = LedgerMachine.Reply.of(reply).history();
-            if (answered != asked.number()) {
+            if (answered != asked.history.number()) {
                 violations.accept(
                         new Violation(Violation.Promise.ONE_HISTORY, peer + " has an answer of another history"));
             }
-            return answered == asked.number();
+            return answered == asked.history.number();
         }
 
         boolean isServed() {

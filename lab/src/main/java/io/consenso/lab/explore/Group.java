@@ -20,6 +20,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
+import io.consenso.testkit.engine.ForwardingEngine;
 import io.consenso.testkit.simulation.CountedStorages;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -38,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -120,7 +122,26 @@ final class Group {
                 && !CountedStorages.isInGroup(cluster, peer)) {
             history.counted().forget();
         }
-        return history.events().watch(history.counted().watch(cluster, peer, engine));
+        EngineFactory<?> watched = watch(history, peer, engine);
+        return restored.contains(peer) && disks.rejoined().contains(peer) ? orOfFirstHistory(peer, watched) : watched;
+    }
+
+    private <M> EngineFactory<M> watch(History history, PeerId peer, EngineFactory<M> factory) {
+        return history.events().watch(history.counted().watch(cluster, peer, factory));
+    }
+
+    /** An empty replica that waits to join enters the group that invites it first. The old group still runs. */
+    @SuppressWarnings("unchecked") // both factories wrap the same one
+    private <M> EngineFactory<M> orOfFirstHistory(PeerId peer, EngineFactory<M> watched) {
+        EngineFactory<M> first = (EngineFactory<M>) watch(firstHistory(), peer, engine);
+        return ForwardingEngine.around(watched, (boot, created) -> {
+            boolean isOfFirst = !history().isRecovered()
+                    && boot.initial()
+                            .voters()
+                            .equals(Set.copyOf(script.founders().peers()));
+            disks.setInOldGroup(peer, isOfFirst);
+            return isOfFirst ? first.create(boot) : created;
+        });
     }
 
     private void beginHistory(Nodes founders, boolean isRecovered) {
@@ -138,10 +159,10 @@ final class Group {
 
     private LedgerMachine machine(PeerId peer) {
         if (!isFeatured || cluster.isWitness(peer)) {
-            return new LedgerMachine(peer, history(peer));
+            return new LedgerMachine(peer, () -> entered(peer));
         }
         readers.put(peer, new FeedReader(cluster, peer, violations));
-        return new FeaturedLedgerMachine(peer, history(peer));
+        return new FeaturedLedgerMachine(peer, () -> entered(peer));
     }
 
     /** Returns whether the subscriber on this replica has the event of the command at this position. */
@@ -236,6 +257,11 @@ final class Group {
         return script.founders().without(restored).contains(peer) ? firstHistory() : history();
     }
 
+    /** Returns {@link #history(PeerId)}, unless the old group has invited the empty disk of a restored replica. */
+    History entered(PeerId peer) {
+        return disks.isInOldGroup(peer) ? firstHistory() : history(peer);
+    }
+
     /** Returns the running replica of the last history that leads with the highest epoch. */
     Optional<PeerId> leader() {
         return cluster.peers().stream()
@@ -244,7 +270,7 @@ final class Group {
                         .progress(peer)
                         .filter(last -> last.role() == Role.LEADER)
                         .isPresent())
-                .filter(peer -> cluster.replica(peer).isPresent())
+                .filter(peer -> cluster.replica(peer).isPresent() && !disks.isInOldGroup(peer))
                 .filter(peer -> cluster.status(peer).role() == Role.LEADER)
                 .max(Comparator.comparingLong(peer -> cluster.status(peer).epoch()));
     }

@@ -11,9 +11,11 @@ import io.consenso.testkit.simulation.CountedStorages;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedDisk;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Takes disks from the replicas and gives them back, and knows which replicas have the disk that counts. */
@@ -22,6 +24,7 @@ final class LostDisks {
     private final Consumer<String> events;
     private final Map<PeerId, SimulatedDisk.Image> former = new HashMap<>();
     private final Map<PeerId, Operator> replacements = new HashMap<>();
+    private final Map<PeerId, Set<Long>> inOldGroup = new HashMap<>();
     private Nodes emptied = Nodes.NONE;
     private Nodes rejoined = Nodes.NONE;
     private Nodes confirmed = Nodes.NONE;
@@ -120,6 +123,22 @@ final class LostDisks {
         return storage.isPresent()
                 ? storage.getAsLong() == CountedStorages.presentStorage(group.cluster(), peer)
                 : !counted.isFormed() && !emptied.contains(peer);
+    }
+
+    /** Records whether the present disk of a restored replica has entered the group from before the restore. */
+    void setInOldGroup(PeerId peer, boolean isIn) {
+        Set<Long> storages = inOldGroup.computeIfAbsent(peer, name -> new HashSet<>());
+        long present = CountedStorages.presentStorage(group.cluster(), peer);
+        if (isIn) {
+            storages.add(present);
+        } else {
+            storages.remove(present);
+        }
+    }
+
+    boolean isInOldGroup(PeerId peer) {
+        Set<Long> storages = inOldGroup.get(peer);
+        return storages != null && storages.contains(CountedStorages.presentStorage(group.cluster(), peer));
     }
 
     /** Returns the replicas that have lost a disk. */

@@ -158,7 +158,7 @@ final class Run {
         clients.mark();
         await(() -> false, Phases.SILENCE);
         BooleanSupplier serves = () -> group.cluster().peers().stream()
-                .anyMatch(peer -> group.history(peer).equals(group.history()) && clients.isServedBy(peer));
+                .anyMatch(peer -> group.entered(peer).equals(group.history()) && clients.isServedBy(peer));
         if (!serves.getAsBoolean() && availability.isPromised(holding)) {
             await(serves, LIMIT);
             if (!serves.getAsBoolean() && availability.isPromised(holding)) {
@@ -208,7 +208,7 @@ final class Run {
                     || !availability.isPromised(List.of())
                     || group.disks().confirmed().peers().stream()
                             .filter(peer ->
-                                    members.isVoter(peer) && group.history(peer).equals(group.history()))
+                                    members.isVoter(peer) && group.entered(peer).equals(group.history()))
                             .allMatch(peer -> group.disks().isKept(peer, members));
         };
         if (!poll(isOver)) {

@@ -32,6 +32,8 @@
  *   <li>Three halts are expected. A damaged replica halts if no other member has data. A replica of an older build
  *       halts if the version rose while it was no member. An empty founder halts if it meets a restored group with
  *       other voters.
+ *   <li>The old group keeps running after a restore. If the restored replica loses its disk and waits to join, the old
+ *       group may invite it. That disk is then checked as a part of the old history.
  * </ul>
  *
  * <p><b>Checks.</b> Apart from these exceptions, each case checks:

@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +32,12 @@ public final class FeaturedLedgerMachine extends LedgerMachine implements DiskSt
     private static final long[] DELAYS_MILLIS = {0, 5, 100, 1_500};
 
     private final PeerId peer;
-    private final Ledger ledger;
     private @Nullable Effects effects;
     private @Nullable Path live;
 
-    public FeaturedLedgerMachine(PeerId peer, History history) {
+    public FeaturedLedgerMachine(PeerId peer, Supplier<History> history) {
         super(peer, history);
         this.peer = peer;
-        ledger = history.ledger();
     }
 
     @Override
@@ -50,11 +49,11 @@ public final class FeaturedLedgerMachine extends LedgerMachine implements DiskSt
     public Bytes apply(Command command) {
         long number = command.payload().toLong();
         if (number < 0) {
-            ledger.fires(peer, number, command.timeMillis());
+            ledger().fires(peer, number, command.timeMillis());
         } else if (number % COMMANDS_PER_TIMER == 0) {
             long at = command.timeMillis() + DELAYS_MILLIS[(int) (number % DELAYS_MILLIS.length)];
             Objects.requireNonNull(effects).schedule("of " + number, at, Bytes.ofLong(-number));
-            ledger.scheduled(-number, at);
+            ledger().scheduled(-number, at);
         }
         Objects.requireNonNull(effects).emit(Bytes.ofLong(count() + 1));
         return super.apply(command);

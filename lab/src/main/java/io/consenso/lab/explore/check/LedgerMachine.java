@@ -10,11 +10,12 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /** Counts commands and reports each one to the ledger of its history. */
 public class LedgerMachine implements StateMachine {
     private final PeerId peer;
-    private final History history;
+    private final Supplier<History> history;
     private long count;
     private long last;
 
@@ -29,7 +30,8 @@ public class LedgerMachine implements StateMachine {
         }
     }
 
-    public LedgerMachine(PeerId peer, History history) {
+    /** @param history returns the history that the replica has entered */
+    public LedgerMachine(PeerId peer, Supplier<History> history) {
         this.peer = peer;
         this.history = history;
     }
@@ -37,13 +39,17 @@ public class LedgerMachine implements StateMachine {
     @Override
     public Bytes apply(Command command) {
         last = command.payload().toLong();
-        history.ledger().applied(peer, ++count, last);
-        return new Reply(history.ledger().historyOfReply(last, history.number()), count).toBytes();
+        ledger().applied(peer, ++count, last);
+        return new Reply(ledger().historyOfReply(last, history.get().number()), count).toBytes();
     }
 
     @Override
     public Bytes query(Bytes query) {
-        return new Reply(history.number(), count).toBytes();
+        return new Reply(history.get().number(), count).toBytes();
+    }
+
+    final Ledger ledger() {
+        return history.get().ledger();
     }
 
     final long count() {
@@ -52,7 +58,7 @@ public class LedgerMachine implements StateMachine {
 
     @Override
     public void versionRaised(int version) {
-        history.events().versionRaised();
+        history.get().events().versionRaised();
     }
 
     @Override
@@ -67,7 +73,7 @@ public class LedgerMachine implements StateMachine {
         count = data.readLong();
         last = data.readLong();
         if (count > 0) {
-            history.ledger().applied(peer, count, last);
+            ledger().applied(peer, count, last);
         }
     }
 }
