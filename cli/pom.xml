@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
+      <artifactId>consensus-partitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
       <artifactId>consensus-transport-netty</artifactId>
     </dependency>
     <dependency>

@@ -1,6 +1,7 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
 /** Spreads a state over more nodes than hold each part of it. Start with {@link io.consenso.partitions.Partitions}. */
+@SuppressWarnings("module") // the command line is compiled later
 module io.consenso.partitions {
     requires transitive io.consenso.api;
     requires static org.jspecify;
@@ -8,4 +9,10 @@ module io.consenso.partitions {
     requires org.slf4j;
 
     exports io.consenso.partitions;
+    exports io.consenso.partitions.internal.base to
+            consensus.cli;
+    exports io.consenso.partitions.internal.route to
+            consensus.cli;
+    exports io.consenso.partitions.proto to
+            consensus.cli;
 }

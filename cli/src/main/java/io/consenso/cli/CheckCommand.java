@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.client.Admin;
 import io.consenso.client.StateDigest;
 import java.time.Duration;
@@ -33,40 +34,55 @@ final class CheckCommand extends GroupCommand {
             description = "How long the members may take to read their state; 10m by default.")
     private Duration limit = Duration.ZERO;
 
-    private long startNanos;
-
     @Override
     int run(Admin admin) throws InterruptedException {
-        startNanos = System.nanoTime();
         CheckResult result;
         try (Progress progress = new Progress("looking for the leader")) {
-            result = check(admin, progress);
-            for (long pauseMillis = 250; result.isWorthRepeating() && hasTime(pauseMillis); pauseMillis *= 2) {
-                progress.step("waiting until the members have written their snapshots");
-                Thread.sleep(pauseMillis);
-                result = check(admin, progress);
-            }
+            result = checkRepeatedly(admin, progress);
         }
         print(result.lines(), result);
         return result.exitCode();
     }
 
-    private boolean hasTime(long millis) {
+    /** Each partition has the whole time to wait. */
+    @Override
+    int runOnAll(RemotePartitions partitions) {
+        List<RemotePartitions.Outcome<CheckResult>> outcomes;
+        try (Progress progress = new Progress("looking for the leaders")) {
+            outcomes = partitions.onEach(PARTITIONS_AT_ONCE, admin -> checkRepeatedly(admin, progress));
+        }
+        print(CheckResult.linesOfAll(outcomes), rowsOf(outcomes));
+        return CheckResult.exitCodeOfAll(outcomes);
+    }
+
+    private CheckResult checkRepeatedly(Admin admin, Progress progress) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        CheckResult result = check(admin, startNanos, progress);
+        for (long pauseMillis = 250; result.isWorthRepeating() && hasTime(startNanos, pauseMillis); pauseMillis *= 2) {
+            progress.step("waiting until the members have written their snapshots");
+            Thread.sleep(pauseMillis);
+            result = check(admin, startNanos, progress);
+        }
+        return result;
+    }
+
+    private boolean hasTime(long startNanos, long millis) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         return endNanos - startNanos < TimeUnit.NANOSECONDS.convert(limit);
     }
 
-    private CheckResult check(Admin admin, Progress progress) throws InterruptedException {
+    private CheckResult check(Admin admin, long startNanos, Progress progress) throws InterruptedException {
         Membership group = admin.members().join();
         List<PeerId> members = group.members().keySet().stream()
                 .filter(id -> !group.isWitness(id))
                 .toList();
         long index = admin.check().join();
-        Map<PeerId, StateDigest> digests = collect(admin, members, index, progress);
+        Map<PeerId, StateDigest> digests = collect(admin, members, index, startNanos, progress);
         return CheckResult.of(index, group, digests, divergences(admin, members));
     }
 
-    private Map<PeerId, StateDigest> collect(Admin admin, List<PeerId> members, long index, Progress progress)
+    private Map<PeerId, StateDigest> collect(
+            Admin admin, List<PeerId> members, long index, long startNanos, Progress progress)
             throws InterruptedException {
         long begunNanos = System.nanoTime();
         Map<PeerId, CompletableFuture<StateDigest>> asked = new LinkedHashMap<>();
@@ -76,7 +92,7 @@ final class CheckCommand extends GroupCommand {
             List<PeerId> waiting = members.stream()
                     .filter(id -> !isFinal(requireNonNull(asked.get(id))))
                     .toList();
-            if (waiting.isEmpty() || !hasTime(0)) {
+            if (waiting.isEmpty() || !hasTime(startNanos, 0)) {
                 break;
             }
             progress.step("waiting for the digests of " + waiting + " at entry " + index);

@@ -4,6 +4,7 @@ package io.consenso.cli;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.client.StateDigest;
 import io.consenso.runtime.internal.wire.CheckProblems;
 import java.util.ArrayList;
@@ -89,6 +90,17 @@ record CheckResult(long index, List<Row> members, List<Divergences.Report> diver
                         Stream.of(List.of("ID", "DIGEST", "RESULT")),
                         members.stream().map(Row::cells))
                 .toList()));
+        lines.addAll(differences());
+        if (exitCode() == 0) {
+            lines.add("All members have the same state at entry " + index + ".");
+        } else if (!ids(UNCHECKED).isEmpty()) {
+            lines.add("Not checked: " + String.join(", ", ids(UNCHECKED)) + ".");
+        }
+        return lines;
+    }
+
+    private List<String> differences() {
+        List<String> lines = new ArrayList<>();
         for (String id : ids(DIFFERS)) {
             lines.add("The state of " + id + " differs from the majority at entry " + index + ".");
         }
@@ -98,11 +110,40 @@ record CheckResult(long index, List<Row> members, List<Divergences.Report> diver
         divergences.stream()
                 .filter(report -> !report.isOfState() || report.index() != index)
                 .forEach(report -> lines.add(report.sentence()));
-        if (exitCode() == 0) {
-            lines.add("All members have the same state at entry " + index + ".");
-        } else if (!ids(UNCHECKED).isEmpty()) {
-            lines.add("Not checked: " + String.join(", ", ids(UNCHECKED)) + ".");
+        return lines;
+    }
+
+    /** Returns the code for all partitions. A difference outweighs a partition that could not be checked. */
+    static int exitCodeOfAll(List<RemotePartitions.Outcome<CheckResult>> outcomes) {
+        List<Integer> codes = outcomes.stream()
+                .map(outcome -> outcome.value().map(CheckResult::exitCode).orElse(Consenso.FAILED))
+                .toList();
+        return Stream.of(Consenso.DIFFERENT, Consenso.FAILED, Consenso.DEGRADED)
+                .filter(codes::contains)
+                .findFirst()
+                .orElse(0);
+    }
+
+    static List<String> linesOfAll(List<RemotePartitions.Outcome<CheckResult>> outcomes) {
+        Findings different = new Findings();
+        Findings unchecked = new Findings();
+        for (RemotePartitions.Outcome<CheckResult> outcome : outcomes) {
+            unchecked.addFailure(outcome);
+            outcome.value().ifPresent(result -> {
+                result.differences().forEach(sentence -> different.add(outcome.number(), sentence));
+                result.members().stream()
+                        .filter(row -> row.result().equals(UNCHECKED))
+                        .forEach(row ->
+                                unchecked.add(outcome.number(), row.id() + " was not checked: " + row.problem()));
+            });
         }
+        long equal = outcomes.stream()
+                .filter(outcome ->
+                        outcome.value().filter(result -> result.exitCode() == 0).isPresent())
+                .count();
+        List<String> lines = new ArrayList<>(different.lines());
+        lines.addAll(unchecked.lines());
+        lines.add("In " + equal + " of " + outcomes.size() + " partitions, all members have the same state.");
         return lines;
     }
 

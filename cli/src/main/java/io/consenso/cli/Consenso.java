@@ -37,6 +37,7 @@ import picocli.CommandLine.Command;
             DirectoryCommand.Dump.class,
             RepairCommand.class,
             RecoverCommand.class,
+            RemoveGroupCommand.class,
             AutoComplete.GenerateCompletion.class
         },
         exitCodeListHeading = "%nExit codes:%n",

@@ -3,6 +3,7 @@
 package io.consenso.cli;
 
 import io.consenso.Bytes;
+import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Storage;
@@ -47,7 +48,7 @@ abstract class DirectoryCommand extends PrintingCommand {
             List<GroupRow> rows = new ArrayList<>();
             try (Progress progress = new Progress("reading " + data);
                     ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
-                for (String group : storage.groups()) {
+                for (String group : new StoredPartitions(storage).groups()) {
                     progress.step("checking group " + group);
                     rows.add(verify(storage, group));
                 }
@@ -100,6 +101,7 @@ abstract class DirectoryCommand extends PrintingCommand {
         @Override
         public Integer call() throws IOException {
             try (ReadOnlyStorage storage = open()) {
+                new StoredPartitions(storage).requireOneGroup(group, "");
                 new StoredGroup(storage, group).forEach(from, this::printEntry);
             }
             return 0;

@@ -5,26 +5,42 @@ package io.consenso.cli;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.Words;
+import io.consenso.cli.internal.PartitionName;
+import io.consenso.cli.internal.PartitionsBackup;
+import io.consenso.cli.internal.RemotePartitions;
+import io.consenso.cli.internal.Target;
 import io.consenso.client.Admin;
 import io.consenso.client.Client;
+import io.consenso.client.MemberStatus;
 import io.consenso.runtime.Backup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A command for a running group. */
+/** A command for a running group, or for all partitions of a name. */
 @NullUnmarked // picocli fills the fields
 abstract class GroupCommand extends RemoteCommand {
-    @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
+    /** How many partitions work on a command at a time. */
+    static final int PARTITIONS_AT_ONCE = 8;
+
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description =
+                    "The name of the group or of the partitions. Required, unless the node has only partitions of one name.")
     private String group;
 
     record MemberRow(String id, String kind, String address) {}
@@ -34,9 +50,49 @@ abstract class GroupCommand extends RemoteCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (NettyTransport transport = connect();
-                Client client = Client.open(transport, group, clientOptions())) {
-            return run(client.admin());
+                Target target = Target.find(transport, group != null ? group : onlySet(transport), clientOptions())) {
+            return target.partitions().isPresent()
+                    ? runOnAll(target.partitions().orElseThrow())
+                    : run(target.admin());
         }
+    }
+
+    private String onlySet(NettyTransport transport) {
+        Set<String> groups = Client.groups(transport, clientOptions())
+                .exceptionally(failure -> new TreeSet<>())
+                .join();
+        return PartitionName.onlySetOf(groups)
+                .orElseThrow(() -> new IllegalArgumentException("Missing required option: '--group=NAME'"
+                        + (groups.isEmpty() ? "; and no node at these addresses lists its groups" : "")));
+    }
+
+    /** Runs the command for all partitions. Those that change the members have nothing to do. */
+    int runOnAll(RemotePartitions partitions) throws IOException {
+        throw new IllegalStateException(
+                "the partitions '" + partitions.name() + "' choose their members by themselves, and fill"
+                        + " an empty disk again. To add or remove a node, change the wanted members");
+    }
+
+    record PartitionRow(String group, Object result, String failure) {}
+
+    /** Runs the task on each partition, and prints the sentences that it returns. Fails if one of the tasks does. */
+    int printOutcomes(RemotePartitions partitions, RemotePartitions.Task<String> task) {
+        Findings done = new Findings();
+        Findings failed = new Findings();
+        List<RemotePartitions.Outcome<String>> outcomes = partitions.onEach(PARTITIONS_AT_ONCE, task);
+        for (RemotePartitions.Outcome<String> outcome : outcomes) {
+            outcome.value().ifPresent(sentence -> done.add(outcome.number(), sentence));
+            failed.addFailure(outcome);
+        }
+        print(Stream.concat(done.lines().stream(), failed.lines().stream()).toList(), rowsOf(outcomes));
+        return failed.isEmpty() ? 0 : Consenso.FAILED;
+    }
+
+    static <T> List<PartitionRow> rowsOf(List<RemotePartitions.Outcome<T>> outcomes) {
+        return outcomes.stream()
+                .map(each -> new PartitionRow(
+                        each.group(), each.value().orElse(null), each.failure().orElse(null)))
+                .toList();
     }
 
     int printMembers(CompletableFuture<Membership> result) {
@@ -47,6 +103,10 @@ abstract class GroupCommand extends RemoteCommand {
                         MemberText.kind(members, id),
                         members.member(id).address()))
                 .toList();
+        return printMembers(rows);
+    }
+
+    int printMembers(List<MemberRow> rows) {
         return print(
                 table(rows.stream()
                         .map(row -> List.of(row.id(), row.kind(), row.address()))
@@ -66,14 +126,37 @@ abstract class GroupCommand extends RemoteCommand {
     static final class Identity extends GroupCommand {
         @Override
         int run(Admin admin) {
+            Map<String, String> ids = ask(admin);
+            return print(text(ids), ids);
+        }
+
+        @Override
+        int runOnAll(RemotePartitions partitions) {
+            List<RemotePartitions.Outcome<Map<String, String>>> all =
+                    partitions.onEach(PARTITIONS_AT_ONCE, Identity::ask);
+            print(
+                    all.stream()
+                            .map(each -> each.group() + ": "
+                                    + each.value()
+                                            .map(Identity::text)
+                                            .or(each::failure)
+                                            .orElseThrow())
+                            .toList(),
+                    rowsOf(all));
+            return all.stream().allMatch(each -> each.value().isPresent()) ? 0 : Consenso.FAILED;
+        }
+
+        private static String text(Map<String, String> ids) {
+            return "group " + ids.get("group") + ", history " + ids.get("history");
+        }
+
+        private static Map<String, String> ask(Admin admin) {
             GroupIdentity identity = admin.identity()
                     .join()
                     .orElseThrow(() -> new IllegalStateException("the leader has a build without ids; upgrade it"));
             String group = Long.toHexString(identity.groupId());
             String history = Long.toHexString(identity.historyId());
-            return print(
-                    "group " + group + ", history " + history,
-                    new TreeMap<>(Map.of("group", group, "history", history)));
+            return new TreeMap<>(Map.of("group", group, "history", history));
         }
     }
 
@@ -82,6 +165,16 @@ abstract class GroupCommand extends RemoteCommand {
         @Override
         int run(Admin admin) {
             return printMembers(admin.members());
+        }
+
+        @Override
+        int runOnAll(RemotePartitions partitions) {
+            if (partitions.wanted().isEmpty()) {
+                throw new IllegalStateException("the node cannot read the wanted members; see its log");
+            }
+            return printMembers(partitions.wanted().entrySet().stream()
+                    .map(node -> new MemberRow(node.getKey(), "wanted", node.getValue()))
+                    .toList());
         }
     }
 
@@ -175,6 +268,12 @@ abstract class GroupCommand extends RemoteCommand {
             admin.transferLeadership(id).join();
             return print(id + " leads", Map.of("leader", id.value()));
         }
+
+        @Override
+        int runOnAll(RemotePartitions partitions) {
+            throw new IllegalStateException("the partitions '" + partitions.name()
+                    + "' spread their leaders by themselves, and a node hands over when it closes");
+        }
     }
 
     @NullUnmarked // picocli fills the fields
@@ -187,6 +286,21 @@ abstract class GroupCommand extends RemoteCommand {
         int run(Admin admin) {
             admin.removeConsumer(consumer).join();
             return print("the consumer " + consumer + " is removed", Map.of("removed", consumer));
+        }
+
+        /** Partitions without the consumer count as done, so that the command can be repeated. */
+        @Override
+        int runOnAll(RemotePartitions partitions) {
+            return printOutcomes(partitions, admin -> {
+                MemberStatus asked = admin.status().join();
+                if (asked.role() == Role.LEADER
+                        && admin.details(asked.id(), timeout()).join().consumers().stream()
+                                .noneMatch(each -> each.name().equals(consumer))) {
+                    return "no consumer " + consumer;
+                }
+                admin.removeConsumer(consumer).join();
+                return "the consumer " + consumer + " is removed";
+            });
         }
     }
 
@@ -201,10 +315,25 @@ abstract class GroupCommand extends RemoteCommand {
             long index = admin.checkpoint(id).join();
             return print(id + " has a snapshot up to entry " + index, Map.of("index", index));
         }
+
+        @Override
+        int runOnAll(RemotePartitions partitions) {
+            if (!partitions.wanted().containsKey(id.value())) {
+                throw new IllegalStateException(id + " is not among the wanted members "
+                        + partitions.wanted().keySet());
+            }
+            return printOutcomes(partitions, admin -> {
+                if (!admin.members().join().contains(id)) {
+                    return "not on " + id;
+                }
+                admin.checkpoint(id).join();
+                return id + " has a new snapshot";
+            });
+        }
     }
 
     @NullUnmarked // picocli fills the fields
-    @Command(name = "backup", description = "Writes the state of the group to a file.")
+    @Command(name = "backup", description = "Writes the state of the group, or of all partitions, to a file.")
     static final class TakeBackup extends GroupCommand {
         @Parameters(paramLabel = "FILE", description = "Is replaced only when the new backup is complete.")
         private Path file;
@@ -214,6 +343,16 @@ abstract class GroupCommand extends RemoteCommand {
             Backup backup =
                     new BackupFile(file).replace(out -> admin.backup(out).join());
             return print(file + " has the state up to entry " + backup.index(), backup);
+        }
+
+        @Override
+        int runOnAll(RemotePartitions partitions) throws IOException {
+            PartitionsBackup backup = new PartitionsBackup(partitions.name(), partitions.count());
+            new BackupFile(file).replace(out -> {
+                backup.write(number -> partitions.admin(number).backup(out), out);
+                return backup;
+            });
+            return print(file + " has all " + backup.count() + " partitions of " + backup.name(), backup);
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -26,11 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members empty if none has answered
  */
-record GroupStatus(String group, List<Row> members) {
+record GroupStatus(String group, List<Row> members) implements StatusReport {
     static final String NO_ANSWER = "no member answers";
+    static final String READY = "ready";
+    static final String SILENT = "no answer";
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
-    private static final String READY = "ready";
 
     /** The numbers are null if the member does not answer. The divergences are those that it knows of any replica. */
     record Row(
@@ -70,7 +72,19 @@ record GroupStatus(String group, List<Row> members) {
 
         static Row silent(PeerId id) {
             return new Row(
-                    id.value(), "unknown", null, null, null, null, "no answer", List.of(), null, null, null, List.of());
+                    id.value(), "unknown", null, null, null, null, SILENT, List.of(), null, null, null, List.of());
+        }
+
+        boolean leads() {
+            return role.equals("leader");
+        }
+
+        boolean isReady() {
+            return health.equals(READY);
+        }
+
+        boolean isSilent() {
+            return epoch == null;
         }
 
         List<String> cells() {
@@ -105,44 +119,78 @@ record GroupStatus(String group, List<Row> members) {
         });
     }
 
-    int exitCode() {
-        if (members.stream().noneMatch(row -> row.role().equals("leader"))) {
+    @Override
+    public String title() {
+        return "Group " + group;
+    }
+
+    boolean hasLeader() {
+        return members.stream().anyMatch(Row::leads);
+    }
+
+    @Override
+    public int exitCode() {
+        if (!hasLeader()) {
             return Consenso.FAILED;
         }
         return members.stream()
-                        .allMatch(row ->
-                                row.health().equals(READY) && row.divergences().isEmpty())
+                        .allMatch(row -> row.isReady() && row.divergences().isEmpty())
                 ? 0
                 : Consenso.DEGRADED;
     }
 
-    List<String> lines() {
+    @Override
+    public List<String> lines() {
         if (members.isEmpty()) {
             return List.of(NO_ANSWER);
         }
         List<String> head = List.of("ID", "ROLE", "EPOCH", "COMMITTED", "APPLIED", "SNAPSHOT", "HEALTH");
         List<String> lines = new ArrayList<>(PrintingCommand.table(
                 Stream.concat(Stream.of(head), members.stream().map(Row::cells)).toList()));
-        Divergences.merge(members.stream()
+        lines.addAll(differences());
+        toleratedFailures().ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
+        migration().ifPresent(lines::add);
+        consumers().forEach(consumer -> lines.add(consumer.line()));
+        lines.addAll(advice());
+        return lines;
+    }
+
+    List<String> differences() {
+        return Divergences.merge(members.stream()
                         .flatMap(row -> row.divergences().stream())
                         .toList())
-                .forEach(report -> lines.add(report.sentence()));
-        // A deposed leader may not know that yet.
-        members.stream()
+                .stream()
+                .map(Divergences.Report::sentence)
+                .toList();
+    }
+
+    /** A deposed leader may not know that yet, so the lowest number counts. */
+    Optional<Integer> toleratedFailures() {
+        return members.stream()
                 .map(Row::toleratedFailures)
                 .filter(Objects::nonNull)
-                .min(Integer::compare)
-                .ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
-        // Only the leader knows of a failed step.
-        members.stream()
+                .min(Integer::compare);
+    }
+
+    /** Only the leader knows of a failed step. */
+    Optional<String> migration() {
+        return members.stream()
                 .filter(row -> row.migration() != null)
-                .max(Comparator.comparing(row -> row.role().equals("leader")))
-                .ifPresent(row -> lines.add(row.id() + " reports the " + row.migration()));
-        members.stream()
+                .max(Comparator.comparing(Row::leads))
+                .map(row -> row.id() + " reports the " + row.migration());
+    }
+
+    List<ConsumerRow> consumers() {
+        return members.stream()
                 .max(Comparator.comparingLong(row -> Objects.requireNonNullElse(row.applied(), 0L)))
-                .ifPresent(row -> row.consumers().forEach(consumer -> lines.add(consumer.line())));
-        advisers().forEach((advice, ids) -> lines.add("Advice of " + String.join(", ", ids) + ": " + advice));
-        return lines;
+                .map(Row::consumers)
+                .orElse(List.of());
+    }
+
+    List<String> advice() {
+        return advisers().entrySet().stream()
+                .map(each -> "Advice of " + String.join(", ", each.getValue()) + ": " + each.getKey())
+                .toList();
     }
 
     /** Returns the members by their advice, unless the table already shows it. */

@@ -5,6 +5,8 @@ package io.consenso.cli;
 import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.Words;
+import io.consenso.cli.internal.PartitionName;
+import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
@@ -35,6 +37,9 @@ import picocli.CommandLine.Option;
         description = "Offline: continues a group with one member after a majority is lost for ever.")
 final class RecoverCommand extends DirectoryCommand {
     private static final String USER_NAME = "${sys:user.name}";
+    private static final String ONE_BY_ONE =
+            ", with --group. Recover only those that have lost their majority, and each on"
+                    + " one node: 'consenso status' lists them while the remaining nodes run";
 
     @Mixin
     private NetworkOptions network;
@@ -123,7 +128,11 @@ final class RecoverCommand extends DirectoryCommand {
         if (id != null && !id.equals(storage.self())) {
             throw new IOException(data + " belongs to " + storage.self() + ", not to " + id);
         }
-        List<String> groups = storage.groups();
+        StoredPartitions stored = new StoredPartitions(storage);
+        List<String> groups = stored.groups();
+        Optional.ofNullable(group)
+                .or(() -> PartitionName.onlySetOf(groups))
+                .ifPresent(named -> stored.requireOneGroup(named, ONE_BY_ONE));
         if (group == null && groups.size() != 1) {
             throw new IllegalArgumentException(data + " has the groups " + groups + "; name one with --group");
         }
@@ -149,7 +158,10 @@ final class RecoverCommand extends DirectoryCommand {
     }
 
     private String advice(SurvivingReplica.Report report) {
-        if (yes) {
+        if (yes && group != null && PartitionName.parse(group).isPresent()) {
+            return "Done. Run 'consenso remove-group " + group
+                    + "' on any other node that has it, then start all as always.";
+        } else if (yes) {
             return "Done. Start " + report.self() + " as before, then add the others.";
         }
         return "Nothing has changed."

@@ -4,6 +4,8 @@ package io.consenso.cli;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.cli.internal.PartitionName;
+import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.runtime.StoredMembers;
 import io.consenso.storage.rocksdb.GroupRemoval;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullUnmarked;
@@ -144,7 +147,14 @@ final class RepairCommand extends DirectoryCommand {
     }
 
     private Plan planForAll(String damage, Remains remains) {
+        // A node gets its record again from the directory of the partitions.
+        Set<String> records = remains.groups().stream()
+                .flatMap(group -> PartitionName.setOf(group.name()).stream())
+                .map(StoredPartitions::recordOf)
+                .collect(Collectors.toSet());
         List<Row> rows = remains.groups().stream()
+                .filter(group -> !StoredPartitions.isRecord(group.name(), group.hardState())
+                        && !(group.hardState().isEmpty() && records.contains(group.name())))
                 .map(group -> row(remains.self(), group, null))
                 .toList();
         String refusal = null;
@@ -158,9 +168,10 @@ final class RepairCommand extends DirectoryCommand {
 
     private Row row(Optional<PeerId> self, Remains.Group group, String damage) {
         Optional<Membership> founders = group.hardState().flatMap(StoredMembers::founders);
-        boolean mustJoin = founders.filter(members -> members.voters().size() == 1
-                        && self.map(members::isVoter).orElse(true))
-                .isPresent();
+        boolean mustJoin = PartitionName.parse(group.name()).isEmpty()
+                && founders.filter(members -> members.voters().size() == 1
+                                && self.map(members::isVoter).orElse(true))
+                        .isPresent();
         List<String> copies = StoredMembers.holders(
                         founders.filter(members -> !group.isCompacted()), group.snapshot(), group.membershipEntries())
                 .map(holders -> holders.stream()
@@ -198,7 +209,14 @@ final class RepairCommand extends DirectoryCommand {
     }
 
     private static String done(Plan plan, Path aside) {
-        return "Moved the data to " + aside + ". Start the node, then run replace-disk for "
-                + (plan.shared() != null ? "each of its groups" : plan.movable()) + ".";
+        List<String> byHand = plan.movable().stream()
+                .filter(group -> PartitionName.parse(group).isEmpty())
+                .toList();
+        String moved = "Moved the data to " + aside + ". Start the node";
+        if (byHand.isEmpty() && !plan.movable().isEmpty()) {
+            return moved + "; the partitions fill it again.";
+        }
+        return moved + ", then run replace-disk for "
+                + (plan.shared() != null && byHand.equals(plan.movable()) ? "each of its groups" : byHand) + ".";
     }
 }

@@ -3,6 +3,10 @@
 package io.consenso.cli;
 
 import io.consenso.PeerId;
+import io.consenso.cli.internal.PartitionName;
+import io.consenso.cli.internal.PartitionsBackup;
+import io.consenso.cli.internal.Ranges;
+import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.runtime.Backup;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksOptions;
@@ -14,6 +18,10 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullUnmarked;
@@ -33,7 +41,12 @@ final class RestoreCommand extends DirectoryCommand {
     /** What {@link Backup#groupOf} reads at most. */
     private static final int BEGINNING_BYTES = 128 << 10;
 
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    private static final String START = "Start all wanted nodes as always.";
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "The backup. The directory of partitions needs none.")
     private Path file;
 
     @Option(names = "--id", required = true, paramLabel = "ID", description = "The name of the first member.")
@@ -49,48 +62,151 @@ final class RestoreCommand extends DirectoryCommand {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "The name that the group gets; by default, that in the backup.")
+            description =
+                    "The name that the group or the partitions get; by default, that in the backup. Or one partition in it.")
     private String group;
+
+    @Option(
+            names = "--only",
+            paramLabel = "NUMBERS",
+            description = "The partitions for this node, such as 0-21,40; all by default.")
+    private String only;
 
     @Spec
     private CommandSpec command;
 
+    /** The partitions that were restored now, and those that an earlier run has restored from the same backup. */
+    record PartitionsResult(String name, int count, List<Integer> restored, List<Integer> kept) {}
+
+    private record Selection(String set, BitSet numbers) {}
+
+    private interface Step<T> {
+        T run(Storage storage) throws IOException;
+    }
+
     @Override
     public Integer call() throws IOException {
+        if (file == null) {
+            return restoreEmptyDirectory();
+        }
         BackupFile source = new BackupFile(file);
         // A pipe can be read only once. It is checked while it is restored.
         if (Files.isRegularFile(file) || !Files.exists(file)) {
-            source.verify();
+            source.verify(all -> select(all).numbers());
         }
-        return source.read("restoring", this::restoreAndReport);
+        return source.read("restoring", in -> {
+            Optional<PartitionsBackup> all = PartitionsBackup.tryRead(in);
+            return all.isPresent() ? restorePartitions(all.get(), in) : restoreGroup(in);
+        });
     }
 
-    private int restoreAndReport(InputStream source) throws IOException {
+    private boolean isGroupExplicit() {
+        return command.commandLine().getParseResult().hasMatchedOption("--group");
+    }
+
+    /** An empty directory is as good as any backup of it, because it learns the present from the nodes. */
+    private int restoreEmptyDirectory() throws IOException {
+        PartitionName name = Optional.ofNullable(group)
+                .filter(given -> isGroupExplicit() && only == null)
+                .flatMap(PartitionName::parse)
+                .filter(PartitionName::isDirectory)
+                .orElseThrow(() -> new IllegalArgumentException("Missing required parameter: 'FILE'"));
+        Map<String, String> result = inStorage(storage -> {
+            new StoredPartitions(storage).prepare(name);
+            Backup.importState(InputStream.nullInputStream(), storage, group, id);
+            return Map.of("restored", group);
+        });
+        return print("Restored an empty " + group + ", which learns the rest from the nodes. " + START, result);
+    }
+
+    private Selection select(PartitionsBackup backup) {
+        String name = Objects.requireNonNullElse(group, backup.name());
+        if (!name.equals(backup.name()) && !isGroupExplicit()) {
+            throw new IllegalArgumentException("the backup is of the partitions '" + backup.name() + "', not '" + name
+                    + "' as in CONSENSO_GROUP; give the name with --group");
+        } else if (PartitionName.isNameOfSet(name)) {
+            return new Selection(name, only == null ? Ranges.all(backup.count()) : Ranges.parse(only, backup.count()));
+        }
+        PartitionName one = PartitionName.parse(name)
+                .filter(part -> part.count() == backup.count() && only == null)
+                .orElseThrow(() ->
+                        new IllegalArgumentException("--group must name partitions, or without --only one such as "
+                                + new PartitionName(backup.name(), 0, backup.count()).group()
+                                + ". To restore their directory, leave out the file"));
+        BitSet numbers = new BitSet();
+        numbers.set(one.number());
+        return new Selection(one.set(), numbers);
+    }
+
+    private int restorePartitions(PartitionsBackup backup, InputStream in) throws IOException {
+        Selection selected = select(backup);
+        StoredPartitions.Restored done = inStorage(
+                storage -> new StoredPartitions(storage).restore(backup, in, selected.numbers(), selected.set(), id));
+        BitSet others = Ranges.all(backup.count());
+        others.andNot(selected.numbers());
+        return print(
+                "Restored the partitions " + Ranges.format(selected.numbers()) + " of " + selected.set()
+                        + (done.kept().isEmpty() ? "" : "; an earlier run had restored " + Ranges.shorten(done.kept()))
+                        + (others.isEmpty()
+                                ? ". "
+                                : ". If " + Ranges.format(others) + " are lost, too, restore each on one node. ")
+                        + START,
+                new PartitionsResult(
+                        selected.set(),
+                        backup.count(),
+                        done.written().stream().boxed().toList(),
+                        done.kept().stream().boxed().toList()));
+    }
+
+    private int restoreGroup(InputStream source) throws IOException {
+        if (only != null) {
+            throw new IllegalArgumentException("--only needs a backup of all partitions, which " + file + " is not");
+        }
         byte[] beginning = source.readNBytes(BEGINNING_BYTES);
         Optional<String> stored = Backup.groupOf(new ByteArrayInputStream(beginning));
         InputStream in = new SequenceInputStream(new ByteArrayInputStream(beginning), source);
+        // In the variable, the name of all partitions also stands for one of them.
         String name = Optional.ofNullable(group)
+                .filter(given -> isGroupExplicit()
+                        || !stored.flatMap(PartitionName::setOf).equals(Optional.of(given)))
                 .or(() -> stored)
                 .orElseThrow(() ->
                         new IllegalArgumentException("the group of " + file + " is unknown; name it with --group"));
         Optional<String> other = stored.filter(Predicate.not(name::equals));
-        if (other.isPresent() && !command.commandLine().getParseResult().hasMatchedOption("--group")) {
+        if (other.isPresent() && !isGroupExplicit()) {
             // The name may only be damaged.
             Backup.verify(in);
             throw new IllegalArgumentException("the backup is of group '" + other.get() + "', not '" + name
                     + "' as in CONSENSO_GROUP; to restore it under that name, give it with --group");
         }
-        Backup backup = restore(in, name);
+        stored.flatMap(PartitionName::parse).ifPresent(from -> requireSameKeys(from, name));
+        Optional<PartitionName> part = PartitionName.parse(name);
+        Backup backup = inStorage(storage -> {
+            if (part.isPresent()) {
+                new StoredPartitions(storage).prepare(part.get());
+            }
+            return Backup.restore(in, storage, name, id);
+        });
         String renamed = other.map(former -> " group '" + former + "' as '" + name + "',")
                 .orElse("");
         return print(
-                "Restored" + renamed + " up to entry " + backup.index() + ". Start " + id
-                        + " as the only voter, then add the others.",
+                "Restored" + renamed + " up to entry " + backup.index() + ". "
+                        + (part.isPresent() ? START : "Start " + id + " as the only voter, then add the others."),
                 backup);
     }
 
+    private static void requireSameKeys(PartitionName from, String to) {
+        if (to.equals(from.set())
+                || PartitionName.parse(to)
+                        .filter(other -> other.number() != from.number() || other.count() != from.count())
+                        .isPresent()) {
+            throw new IllegalArgumentException(
+                    "the backup is of " + from.group() + ", which has other keys than " + to);
+        }
+    }
+
     @SuppressWarnings("try") // the ownership is only held
-    private Backup restore(InputStream in, String name) throws IOException {
+    private <T> T inStorage(Step<T> step) throws IOException {
         if (Files.exists(data.resolve("STORAGE"))) {
             RocksStorage.requireClosed(data);
         }
@@ -98,7 +214,7 @@ final class RestoreCommand extends DirectoryCommand {
                 Storage storage = RocksStorage.at(
                                 data, RocksOptions.builder().cluster(cluster).build())
                         .open(id)) {
-            return Backup.restore(in, storage, name, id);
+            return step.run(storage);
         }
     }
 }

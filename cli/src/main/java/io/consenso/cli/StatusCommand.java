@@ -2,18 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.cli.internal.PartitionName;
+import io.consenso.cli.internal.RemotePartitions;
+import io.consenso.cli.internal.Target;
 import io.consenso.client.Client;
 import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Asks the members of one group, or of all groups of a node, for their state. */
+/** Asks the members of one group, of all partitions of a name, or of all groups of a node, for their state. */
 @Command(name = "status", description = "Shows the role, the log positions and the health of each member.")
 class StatusCommand extends RemoteCommand {
     /** A silent member delays its group by two seconds, so this many are asked at a time. */
@@ -22,7 +26,7 @@ class StatusCommand extends RemoteCommand {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "The name of the group; all groups of the node by default.")
+            description = "The name of the group or of the partitions; all groups of the node by default.")
     private @Nullable String group;
 
     @Override
@@ -33,27 +37,45 @@ class StatusCommand extends RemoteCommand {
     }
 
     int run(Transport transport) throws InterruptedException {
-        List<GroupStatus> groups = ask(transport);
+        List<StatusReport> groups = ask(transport);
         show(groups);
-        List<Integer> codes = groups.stream().map(GroupStatus::exitCode).toList();
+        List<Integer> codes = groups.stream().map(StatusReport::exitCode).toList();
         return codes.contains(Consenso.FAILED)
                 ? Consenso.FAILED
                 : codes.contains(Consenso.DEGRADED) ? Consenso.DEGRADED : 0;
     }
 
-    List<GroupStatus> ask(Transport transport) {
+    List<StatusReport> ask(Transport transport) {
         if (group != null) {
-            try (Client client = Client.open(transport, group, clientOptions())) {
-                return List.of(GroupStatus.ask(group, client.admin()).join());
+            try (Target target = Target.find(transport, group, clientOptions())) {
+                return List.of(
+                        target.partitions().isPresent()
+                                ? PartitionsStatus.ask(target.partitions().orElseThrow())
+                                : GroupStatus.ask(group, target.admin()).join());
             }
         }
         List<String> names =
-                List.copyOf(Client.groups(transport, clientOptions()).join());
-        List<GroupStatus> groups = new ArrayList<>();
-        for (int from = 0; from < names.size(); from += CLIENTS_MAX) {
-            groups.addAll(askTogether(transport, names.subList(from, Math.min(names.size(), from + CLIENTS_MAX))));
+                new ArrayList<>(Client.groups(transport, clientOptions()).join());
+        List<StatusReport> reports = new ArrayList<>();
+        for (String set : setsAmong(names)) {
+            try (RemotePartitions partitions = RemotePartitions.open(transport, set, clientOptions(), true)) {
+                if (partitions.exist(Target.ANSWER_DELAY_MAX)) {
+                    reports.add(PartitionsStatus.ask(partitions));
+                    names.removeIf(name -> PartitionName.setOf(name).equals(Optional.of(set)));
+                }
+            }
         }
-        return groups;
+        for (int from = 0; from < names.size(); from += CLIENTS_MAX) {
+            reports.addAll(askTogether(transport, names.subList(from, Math.min(names.size(), from + CLIENTS_MAX))));
+        }
+        return reports;
+    }
+
+    private static List<String> setsAmong(List<String> groups) {
+        return groups.stream()
+                .flatMap(name -> PartitionName.setOf(name).stream())
+                .distinct()
+                .toList();
     }
 
     private List<GroupStatus> askTogether(Transport transport, List<String> names) {
@@ -72,20 +94,21 @@ class StatusCommand extends RemoteCommand {
         }
     }
 
-    void show(List<GroupStatus> groups) {
+    void show(List<StatusReport> reports) {
         if (group != null) {
-            print(groups.get(0).lines(), groups.get(0).members());
+            StatusReport only = reports.get(0);
+            print(only.lines(), only instanceof GroupStatus one ? one.members() : only);
             return;
         }
         List<String> lines = new ArrayList<>();
-        for (GroupStatus status : groups) {
+        for (StatusReport report : reports) {
             if (!lines.isEmpty()) {
                 lines.add("");
             }
-            lines.add("Group " + status.group());
-            lines.addAll(status.lines());
+            lines.add(report.title());
+            lines.addAll(report.lines());
         }
-        print(lines, groups);
+        print(lines, reports);
     }
 
     @Command(name = "watch", description = "Shows the status each second, until Ctrl-C.")
@@ -98,10 +121,10 @@ class StatusCommand extends RemoteCommand {
             for (long shown = 0; shown < count && !isOutputClosed(); shown++) {
                 Thread.sleep(shown == 0 ? 0 : 1_000);
                 try {
-                    List<GroupStatus> groups = ask(transport);
+                    List<StatusReport> groups = ask(transport);
                     clearScreen();
                     show(groups);
-                } catch (CompletionException e) {
+                } catch (CompletionException | IllegalStateException e) {
                     clearScreen();
                     print(GroupStatus.NO_ANSWER, List.of());
                 }

@@ -3,10 +3,12 @@
 package io.consenso.cli;
 
 import io.consenso.GroupIdentity;
+import io.consenso.cli.internal.PartitionsBackup;
 import io.consenso.runtime.Backup;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -19,18 +21,39 @@ final class VerifyBackupCommand extends PrintingCommand {
     private Path file;
 
     /** The ids are named as in the output of {@code identity}. What the backup does not contain is null. */
-    record Result(long index, String name, String group, String history) {}
+    record Result(long index, String name, String group, String history) {
+        static Result of(Backup.Description backup) {
+            return new Result(
+                    backup.index(),
+                    backup.group().orElse(null),
+                    backup.identity()
+                            .map(GroupIdentity::groupId)
+                            .map(Long::toHexString)
+                            .orElse(null),
+                    backup.identity()
+                            .map(GroupIdentity::historyId)
+                            .map(Long::toHexString)
+                            .orElse(null));
+        }
+
+        String line() {
+            return Objects.requireNonNullElse(name, "a group of unknown name") + ": no damage; state up to entry "
+                    + index + (group == null ? "" : "; group " + group + ", history " + history);
+        }
+    }
+
+    record PartitionsResult(String name, int count, List<Result> partitions) {}
 
     @Override
     public Integer call() throws IOException {
-        Backup.Description backup = new BackupFile(file).verify();
-        Optional<String> id = backup.identity().map(GroupIdentity::groupId).map(Long::toHexString);
-        Optional<String> history =
-                backup.identity().map(GroupIdentity::historyId).map(Long::toHexString);
+        BackupFile.Content content = new BackupFile(file).verify();
+        List<Result> results = content.groups().stream().map(Result::of).toList();
+        if (content.partitions().isEmpty()) {
+            return print(results.get(0).line(), results.get(0));
+        }
+        PartitionsBackup all = content.partitions().orElseThrow();
         return print(
-                backup.group().orElse("a group of unknown name") + ": no damage; state up to entry " + backup.index()
-                        + id.map(known -> "; group " + known + ", history " + history.orElseThrow())
-                                .orElse(""),
-                new Result(backup.index(), backup.group().orElse(null), id.orElse(null), history.orElse(null)));
+                all.name() + ": no damage; all " + all.count() + " partitions",
+                new PartitionsResult(all.name(), all.count(), results));
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
@@ -38,6 +39,15 @@ public final class NodeAccess {
     /** Returns {@link Storage#groups}. The names of records are among them. */
     public List<String> storedGroups() {
         return resources.storage().groups();
+    }
+
+    /** Returns whether this hard state belongs to a record, and not to a group. */
+    public static boolean isRecord(Bytes hardState) {
+        try {
+            return UnknownFieldSet.parseFrom(hardState.toArray()).hasField(RECORD_FIELD);
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
     }
 
     /** Returns the content of a record, if it was ever written. Changes nothing. */
