@@ -23,6 +23,12 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>
+    <!-- Only PartitionMetrics needs it. -->
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-partitions</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Only HttpEndpoint needs it. -->
     <dependency>
       <groupId>io.micrometer</groupId>

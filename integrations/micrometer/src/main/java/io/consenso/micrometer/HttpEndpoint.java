@@ -9,15 +9,18 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.consenso.Addresses;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * Serves the health and the metrics of a node with the HTTP server of the JDK. It covers all groups, also those that start
- * later. Needs the dependency {@code io.micrometer:micrometer-registry-prometheus}.
+ * later; for partitions, call {@link #follow}. Needs the dependency {@code io.micrometer:micrometer-registry-prometheus}.
  *
  * <pre>{@code
  * HttpEndpoint http = HttpEndpoint.start(node, new InetSocketAddress(8080));
@@ -98,12 +101,31 @@ public final class HttpEndpoint implements AutoCloseable {
         return scrapes.registry();
     }
 
+    /**
+     * Treats these partitions as one group, and returns this endpoint. {@code /live} and {@code /ready} then use {@code
+     * Partitions.health}, so a copy that only moves does not make the node unready. {@code /metrics} has these meters in place of
+     * those of each copy. Replaces earlier partitions of the same name.
+     */
+    public HttpEndpoint follow(PartitionMetrics partitions) {
+        scrapes.follow(partitions);
+        return this;
+    }
+
+    private List<Probe.Subject> subjects() {
+        List<PartitionMetrics> followed = List.copyOf(scrapes.followed());
+        Stream<Replica> others = node.groups().values().stream()
+                .filter(replica -> followed.stream()
+                        .noneMatch(each -> each.isPartition(replica.group()) || each.isDirectory(replica.group())));
+        return Stream.concat(followed.stream().map(PartitionMetrics::probed), others.map(Probe.Subject::of))
+                .toList();
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             switch (exchange.getRequestURI().getPath()) {
                 case "/metrics" -> answer(exchange, 200, scrapes.text());
-                case "/live" -> answer(exchange, Probe.live(node.groups()));
-                case "/ready" -> answer(exchange, Probe.ready(node.groups()));
+                case "/live" -> answer(exchange, Probe.live(subjects()));
+                case "/ready" -> answer(exchange, Probe.ready(subjects()));
                 default -> answer(exchange, 404, "use /metrics, /live or /ready\n");
             }
         }

@@ -5,7 +5,7 @@ package io.consenso.micrometer;
 import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.runtime.Replica;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -15,34 +15,41 @@ record Probe(boolean isPassed, String text) {
     private static final int LINES_MAX = 100;
     private static final int LINE_LENGTH_MAX = 4_000;
 
-    static Probe live(Map<String, Replica> groups) {
-        String faults = lines(groups, replica -> {
-            Health health = replica.health();
-            return health.isLive() ? Optional.empty() : health.problem();
-        });
+    /** One replica, or all copies of partitions together. */
+    record Subject(String name, Health health, Optional<String> advice, boolean awaitsFounding) {
+        static Subject of(Replica replica) {
+            return new Subject(replica.group(), replica.health(), replica.advice(), replica.awaitsFounding());
+        }
+    }
+
+    static Probe live(List<Subject> groups) {
+        String faults = lines(
+                groups,
+                group -> group.health()
+                        .problem()
+                        .filter(problem -> !group.health().isLive()));
         return faults.isEmpty() ? new Probe(true, "live\n") : new Probe(false, faults);
     }
 
-    static Probe ready(Map<String, Replica> groups) {
+    static Probe ready(List<Subject> groups) {
         // Otherwise a rolling upgrade that adds a group would stop at its first process.
-        boolean allAreNew = groups.values().stream().allMatch(Replica::awaitsFounding);
+        boolean allAreNew = groups.stream().allMatch(Subject::awaitsFounding);
         String problems = groups.isEmpty()
                 ? "no replica runs\n"
                 : lines(
                         groups,
-                        replica ->
-                                replica.health().problem().filter(problem -> allAreNew || !replica.awaitsFounding()));
+                        group -> group.health().problem().filter(problem -> allAreNew || !group.awaitsFounding()));
         return problems.isEmpty()
-                ? new Probe(true, "ready\n" + lines(groups, Replica::advice))
+                ? new Probe(true, "ready\n" + lines(groups, Subject::advice))
                 : new Probe(false, problems);
     }
 
-    private static String lines(Map<String, Replica> groups, Function<Replica, Optional<String>> lineOf) {
-        return groups.values().stream()
-                .flatMap(replica ->
+    private static String lines(List<Subject> groups, Function<Subject, Optional<String>> lineOf) {
+        return groups.stream()
+                .flatMap(group ->
                         lineOf
-                                .apply(replica)
-                                .map(line -> groups.size() == 1 ? line : replica.group() + ": " + line)
+                                .apply(group)
+                                .map(line -> groups.size() == 1 ? line : group.name() + ": " + line)
                                 .stream())
                 .limit(LINES_MAX)
                 .map(line -> ForeignText.line(line, LINE_LENGTH_MAX) + "\n")
