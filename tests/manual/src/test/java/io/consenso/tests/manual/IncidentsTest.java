@@ -24,7 +24,12 @@ class IncidentsTest {
 
     /** The testkit is missing, because it quotes messages in order to react to them. */
     private static final List<String> MODULES = List.of(
-            "consensus-api", "consensus-coordination", "consensus-storage-rocksdb", "consensus-transport-netty", "cli");
+            "consensus-api",
+            "consensus-coordination",
+            "consensus-partitions",
+            "consensus-storage-rocksdb",
+            "consensus-transport-netty",
+            "cli");
 
     private static final String STRING = "\"(?:[^\"\\\\\\n]++|\\\\.)*+\"";
 
