@@ -76,7 +76,7 @@ final class RemoveGroupCommand extends DirectoryCommand {
                     groups.add(record);
                 }
             }
-            return groups;
+            return List.copyOf(groups);
         }
     }
 
