@@ -19,6 +19,7 @@
     <maven.source.skip>true</maven.source.skip>
     <!-- No other module is built at the same time. -->
     <forkCount>2</forkCount>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
   </properties>
 
   <dependencies>
@@ -41,6 +42,10 @@
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-partitions</artifactId>
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
@@ -111,6 +116,19 @@
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
+      <version>${lettuce.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Jedis brings its own version. -->
+        <exclusion>
+          <groupId>redis.clients.authentication</groupId>
+          <artifactId>redis-authx-core</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -7,6 +7,8 @@
   </appender>
   <!-- Jedis warns on each connection that it does not negotiate the version of the protocol. -->
   <logger name="redis.clients" level="ERROR"/>
+  <!-- kv up sets this for its own process, whose connections end whenever the user kills a node. -->
+  <logger name="io.consenso.transport" level="${consenso.transport.log:-INHERITED}"/>
   <root level="INFO">
     <appender-ref ref="console"/>
   </root>

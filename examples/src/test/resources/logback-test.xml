@@ -4,6 +4,8 @@
       <pattern>%d{HH:mm:ss.SSS} [%t] %-5level %logger{20} - %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Jedis warns on each connection that it does not negotiate the version of the protocol. -->
+  <logger name="redis.clients" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>

@@ -10,7 +10,7 @@ import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {chromium} from 'playwright-core';
-import {createClient} from 'redis';
+import {createClient, createCluster} from 'redis';
 
 const [kv, executablePath] = process.argv.slice(2);
 
@@ -81,6 +81,32 @@ async function usePage(page, ready) {
   await page.screenshot({path: 'five-nodes.png'});
 }
 
+async function usePartitions(page) {
+  const headline = text => page.locator('h1', {hasText: text}).waitFor();
+  const cells = (id, kind) => page.locator(`#node-${id} .cell.${kind}`);
+  const press = (name, id) => page.locator(`#node-${id}`).getByRole('button', {name}).click();
+  const haveShares = (count, text) => page.locator('.role', {hasText: text}).nth(count - 1).waitFor();
+
+  await haveShares(3, 'leads 4, holds 12');
+  assert.equal(await cells('a', 'leader').count(), 4);
+  assert.ok(await page.locator('#node-a [value=remove]').isDisabled(), 'three copies need three nodes');
+  await page.getByRole('button', {name: 'Add a node'}).click();
+  await cells('d', 'joining').first().waitFor();
+  await page.screenshot({path: 'partitions-move.png'});
+  await haveShares(4, 'leads 3, holds 9');
+  await headline('12 partitions are balanced');
+  await press('Remove', 'a');
+  await page.getByText('Node a handed over its copies and stopped').waitFor();
+  await page.locator('#node-a').waitFor({state: 'detached'});
+  await haveShares(3, 'leads 4, holds 12');
+  await page.screenshot({path: 'partitions.png'});
+}
+
+async function useCluster(port, action) {
+  const cluster = await createCluster({rootNodes: [{socket: {host: '127.0.0.1', port}}]}).connect();
+  await action(cluster).finally(() => cluster.destroy());
+}
+
 const root = join(kv, '../..');
 
 /** Returns the words of each command in a guide, with the ports of this test. */
@@ -117,32 +143,51 @@ async function followTlsGuide() {
 const port = await freePort();
 rmSync('data', {recursive: true, force: true});
 const env = {...process.env, JAVA_OPTS: '-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC'};
-const up = spawn(kv, ['up', '--port', port, '--data', 'data'], {env, stdio: ['ignore', 'pipe', 'inherit']});
-const ended = once(up, 'exit');
-let browser;
-try {
-  const url = await pageUrl(up);
-  const monitoring = (id, path) => fetch(`http://127.0.0.1:${port + 2000 + 'abc'.indexOf(id)}/${path}`);
-  await withRedis(port, useStore);
-  await followMonitoringGuide();
-  assert.match(await (await monitoring('a', 'metrics')).text(), /consenso_voters\{group="kv",node="a"\} 3/);
-  const foreign = await fetch(`${url}/action`, {method: 'POST', body: 'KILLED a', headers: {Origin: 'http://other'}});
-  assert.equal(foreign.status, 403);
 
-  browser = await chromium.launch({executablePath, args: ['--disable-gpu']});
+/** Runs kv up with these flags, and passes its page to the action. */
+async function withUp(browser, flags, action) {
+  const up = spawn(kv, ['up', '--port', port, '--data', 'data', ...flags], {env, stdio: ['ignore', 'pipe', 'inherit']});
+  const ended = once(up, 'exit');
   const page = await browser.newPage({viewport: {width: 1240, height: 650}});
-  const errors = [];
-  page.on('pageerror', error => errors.push(error));
-  await page.goto(url);
-  await usePage(page, async id => (await monitoring(id, 'ready')).status);
-  assert.deepEqual(errors, []);
-  await withRedis(port + 4, async redis => assert.equal(await redis.get('stays'), 'hello'));
-  console.log('PASS the page, node-redis and the metrics of kv up');
-} finally {
-  await browser?.close();
-  up.kill();
-  await ended;
+  try {
+    page.setDefaultTimeout(60_000);
+    const errors = [];
+    page.on('pageerror', error => errors.push(error));
+    await action(page, await pageUrl(up));
+    assert.deepEqual(errors, []);
+  } finally {
+    await page.close();
+    up.kill();
+    await ended;
+  }
+  rmSync('data', {recursive: true});
 }
-rmSync('data', {recursive: true});
+
+const browser = await chromium.launch({executablePath, args: ['--disable-gpu']});
+try {
+  await withUp(browser, [], async (page, url) => {
+    const monitoring = (id, path) => fetch(`http://127.0.0.1:${port + 2000 + 'abc'.indexOf(id)}/${path}`);
+    await withRedis(port, useStore);
+    await followMonitoringGuide();
+    assert.match(await (await monitoring('a', 'metrics')).text(), /consenso_voters\{group="kv",node="a"\} 3/);
+    const foreign = await fetch(`${url}/action`, {method: 'POST', body: 'KILLED a', headers: {Origin: 'http://other'}});
+    assert.equal(foreign.status, 403);
+    await page.goto(url);
+    await usePage(page, async id => (await monitoring(id, 'ready')).status);
+    await withRedis(port + 4, async redis => assert.equal(await redis.get('stays'), 'hello'));
+  });
+  console.log('PASS the page, node-redis and the metrics of kv up');
+
+  await withUp(browser, ['--partitions', 12], async (page, url) => {
+    const keys = Array.from({length: 50}, (_, number) => `key${number}`);
+    await useCluster(port, cluster => Promise.all(keys.map(key => cluster.set(key, key))));
+    await page.goto(url);
+    await usePartitions(page);
+    await useCluster(port + 3, async cluster => assert.deepEqual(await Promise.all(keys.map(key => cluster.get(key))), keys));
+  });
+  console.log('PASS the page and node-redis with partitions');
+} finally {
+  await browser.close();
+}
 await followTlsGuide();
 console.log('PASS the guide to TLS');

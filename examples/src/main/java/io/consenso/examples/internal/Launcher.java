@@ -74,6 +74,13 @@ public final class Launcher<N extends LaunchedNode> {
         nodes.add(node);
     }
 
+    /** Stops a node without a report, and forgets it. Returns false if that has happened before. */
+    public boolean remove(N node) throws InterruptedException {
+        boolean wasKnown = nodes.remove(node);
+        node.killOnPurpose();
+        return wasKnown;
+    }
+
     /** Returns the nodes in the order of their first start. */
     public List<N> nodes() {
         return List.copyOf(nodes);

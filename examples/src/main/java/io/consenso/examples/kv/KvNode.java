@@ -45,9 +45,11 @@ import org.slf4j.Logger;
 /** A node: transport, storage, replica and server. They are started in this order and closed in reverse. */
 final class KvNode implements Closeable {
     private static final Logger LOG = ForeignText.logger(KvNode.class);
-    private static final String CLUSTER = "kv";
     private static final int HALT_LENGTH_MAX = 4_000;
+    static final String CLUSTER = "kv";
     static final String GROUP = "kv";
+    static final String HAS_PARTITIONS =
+            " has the data of partitions; start with the same --partitions as before, or choose another --data";
 
     private final Parts parts = new Parts();
 
@@ -72,6 +74,7 @@ final class KvNode implements Closeable {
      * @param node the limits of the node; its Redis clients get half of the connections
      * @param maxMemory the limit on the size of the store that this node sets when it leads; 0 for no limit
      * @param autopilot present if the group runs itself
+     * @param partitions present if the store is divided into partitions
      */
     record Settings(
             NettyOptions network,
@@ -89,7 +92,8 @@ final class KvNode implements Closeable {
             boolean isSwitched,
             NodeOptions node,
             OptionalLong maxMemory,
-            Optional<AutopilotFlags.Settings> autopilot) {
+            Optional<AutopilotFlags.Settings> autopilot,
+            Optional<PartitionFlags.Settings> partitions) {
         Settings {
             formWithout = List.copyOf(formWithout);
             witnesses = List.copyOf(witnesses);
@@ -126,6 +130,7 @@ final class KvNode implements Closeable {
                     isSwitched,
                     NodeOptions.defaults(),
                     OptionalLong.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
     }
@@ -148,8 +153,15 @@ final class KvNode implements Closeable {
         NodeOptions limits = settings.node().toBuilder()
                 .connectionsMax(connections - connections / 2)
                 .build();
-        Node node =
-                parts.add(open(settings.network(), settings.data(), settings.storage(), limits, settings.isSwitched()));
+        Node node = parts.add(open(settings, limits));
+        if (settings.partitions().isPresent()) {
+            PartitionedStore.start(node, settings, settings.partitions().get(), clients, parts);
+        } else {
+            startGroup(node, settings, clients);
+        }
+    }
+
+    private void startGroup(Node node, Settings settings, ClientMemory clients) throws IOException {
         KvStore store = new KvStore();
         Replica.Builder builder = replica(node, settings).stateMachine(store);
         Autopilot autopilot =
@@ -206,17 +218,39 @@ final class KvNode implements Closeable {
     }
 
     /** Opens the storage first, because its message is clear if the node already runs. */
-    private static Node open(
-            NettyOptions network, Path data, RocksOptions options, NodeOptions limits, boolean isSwitched)
-            throws IOException {
-        Storage storage = RocksStorage.at(data, options).open(network.self());
+    private static Node open(Settings settings, NodeOptions limits) throws IOException {
+        Storage storage = RocksStorage.at(settings.data(), settings.storage())
+                .open(settings.network().self());
         try {
-            Transport transport = NettyTransport.bind(network);
-            return Node.start(isSwitched ? SwitchedTransport.around(transport) : transport, opening -> storage, limits);
+            requireSameLayout(settings, storage.groups());
+            Transport transport = NettyTransport.bind(settings.network());
+            return Node.start(
+                    settings.isSwitched() ? SwitchedTransport.around(transport) : transport,
+                    opening -> storage,
+                    limits);
         } catch (Throwable t) {
             storage.close();
             throw t;
         }
+    }
+
+    /** One group and partitions have different names, so either would begin empty beside the data of the other. */
+    private static void requireSameLayout(Settings settings, List<String> stored) {
+        if (settings.partitions().isPresent() && stored.contains(GROUP)) {
+            throw new IllegalArgumentException(settings.data()
+                    + " has the data of one group; start without --partitions, or choose another --data");
+        }
+        if (settings.partitions().isEmpty() && stored.stream().anyMatch(group -> group.startsWith(GROUP + "."))) {
+            throw new IllegalArgumentException(settings.data() + HAS_PARTITIONS);
+        }
+    }
+
+    /** Ends the process, so that its supervisor notices. */
+    static void exitAfterHalt(Throwable cause) {
+        // The replica has logged the details. This line is for a user who started the node by hand.
+        System.err.println("kv: halted: " + ForeignText.line(String.valueOf(cause.getMessage()), HALT_LENGTH_MAX));
+        // Exit on another thread: closing waits for the thread that calls the listener.
+        new Thread(() -> System.exit(1), "halted").start();
     }
 
     @Override
@@ -224,7 +258,7 @@ final class KvNode implements Closeable {
         parts.close();
     }
 
-    /** Logs the events of the replica. If the replica halts, the process ends, so that its supervisor notices. */
+    /** Logs the events of the replica. */
     private record Reporter(PeerId self) implements ReplicaListener {
         @Override
         public void onRole(Role role, long epoch) {
@@ -260,10 +294,7 @@ final class KvNode implements Closeable {
 
         @Override
         public void onHalted(Throwable cause) {
-            // The replica has logged the details. This line is for a user who started the node by hand.
-            System.err.println("kv: halted: " + ForeignText.line(String.valueOf(cause.getMessage()), HALT_LENGTH_MAX));
-            // Exit on another thread: closing waits for the thread that calls this listener.
-            new Thread(() -> System.exit(1), "halted").start();
+            exitAfterHalt(cause);
         }
     }
 }

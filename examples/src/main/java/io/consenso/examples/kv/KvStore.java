@@ -19,6 +19,7 @@ import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
 import io.consenso.examples.kv.internal.store.SnapshotMap;
 import io.consenso.examples.kv.internal.store.SnapshotRoom;
+import io.consenso.examples.kv.internal.store.StoreGauges;
 import io.consenso.examples.kv.internal.store.Usage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -58,7 +59,6 @@ public final class KvStore implements StateMachine {
     private static final int FORMAT_WITH_EXPIRIES = 2;
     private static final int FORMAT_WITH_LIMIT = 3;
     private static final Reply NOT_A_COMMAND = Reply.error("not a command of this store");
-    private static final Reply FULL = new Reply.Failure("OOM command not allowed when used memory > 'maxmemory'.");
     private static final Reply NOT_AN_INTEGER = Reply.error("value is not an integer or out of range");
 
     private final SnapshotMap map = new SnapshotMap();
@@ -66,6 +66,7 @@ public final class KvStore implements StateMachine {
     private final MemoryLimit limit = new MemoryLimit();
     private final LongestValue longest = new LongestValue();
     private final ContentDigest digest = new ContentDigest();
+    private final StoreGauges gauges = new StoreGauges(longest, expiries);
     private final SnapshotRoom room;
     private volatile int version = 1;
     private long lastIndex;
@@ -77,7 +78,11 @@ public final class KvStore implements StateMachine {
     }
 
     KvStore(long heapBytes) {
-        room = new SnapshotRoom(heapBytes);
+        this(new SnapshotRoom(heapBytes));
+    }
+
+    KvStore(SnapshotRoom room) {
+        this.room = room;
     }
 
     @Override
@@ -102,6 +107,8 @@ public final class KvStore implements StateMachine {
                 | IllegalStateException
                 | ArithmeticException malformed) {
             return NOT_A_COMMAND.encode();
+        } finally {
+            gauges.publish(map, limit);
         }
     }
 
@@ -130,6 +137,10 @@ public final class KvStore implements StateMachine {
         return longest.bytes();
     }
 
+    StoreGauges gauges() {
+        return gauges;
+    }
+
     /** Returns the version of the group. Any thread. */
     int version() {
         return version;
@@ -146,14 +157,12 @@ public final class KvStore implements StateMachine {
 
     /** Refuses a long list before it is encoded. Until then, it only refers to the stored keys and values. */
     private static Reply within(long bytesMax, Reply reply) {
-        return reply instanceof Reply.Array && reply.size() > bytesMax
-                ? Reply.error("reply longer than " + bytesMax + " bytes; ask for fewer keys at a time")
-                : reply;
+        return reply instanceof Reply.Array && reply.size() > bytesMax ? Reply.longerThan(bytesMax) : reply;
     }
 
     private Reply run(KvCommand command) {
         if (command.op().needsMemory() && limit.isExceeded()) {
-            return FULL;
+            return MemoryLimit.FULL;
         }
         return switch (command.op()) {
             case GET -> bulkOrNil(map.get(command.arg(0)));
@@ -248,7 +257,7 @@ public final class KvStore implements StateMachine {
         } else if (old.isPresent() || limit.admitsExpiry(key)) {
             expireAt(key, nowMillis + millis);
         } else {
-            return FULL;
+            return MemoryLimit.FULL;
         }
         return new Reply.Int(1);
     }
@@ -455,6 +464,7 @@ public final class KvStore implements StateMachine {
             expireAt(key, in.readLong());
         }
         limit.restore(format >= FORMAT_WITH_LIMIT ? MemoryLimit.Setting.readFrom(in) : MemoryLimit.Setting.NONE);
+        gauges.publish(map, limit);
         if (digest.sum() != expectedDigest) {
             throw new IOException("the content of the snapshot does not match its digest");
         }

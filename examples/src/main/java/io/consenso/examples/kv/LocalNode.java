@@ -65,7 +65,7 @@ final class LocalNode extends LaunchedNode {
     }
 
     Jedis connect(int timeoutMillis) {
-        return new Jedis(LocalGroup.HOST, port, timeoutMillis);
+        return new Jedis(LocalNodes.HOST, port, timeoutMillis);
     }
 
     /** Returns the fields of INFO, or none if the node does not answer. */

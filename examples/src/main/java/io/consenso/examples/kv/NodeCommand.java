@@ -47,6 +47,9 @@ final class NodeCommand implements Callable<Integer> {
     @Mixin
     private final AutopilotFlags autopilot = new AutopilotFlags();
 
+    @Mixin
+    private final PartitionFlags partitions = new PartitionFlags();
+
     @Option(
             names = "--listen",
             description = "Where to listen for the other nodes; its address in --peers unless given.")
@@ -199,7 +202,8 @@ final class NodeCommand implements Callable<Integer> {
                 isSwitched,
                 nodeOptions(),
                 maxMemory == null ? OptionalLong.empty() : OptionalLong.of(maxMemory),
-                piloted);
+                piloted,
+                partitions.settings(plain, resp, replicaOptions()));
     }
 
     private NodeOptions nodeOptions() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
@@ -33,7 +34,8 @@ final class Page {
     private static final int WRITE_MILLIS = 1_000;
     private static final int EVENTS_MAX = 8;
 
-    private final LocalGroup group;
+    private final LocalNodes local;
+    private final UpCluster cluster;
 
     // Guarded by this.
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -47,19 +49,25 @@ final class Page {
         }
     }
 
-    record View(String leader, List<NodeView> nodes, List<Event> events) {}
+    record View(
+            String leader,
+            List<NodeView> nodes,
+            List<Event> events,
+            @Nullable PlacementView placement) {}
 
     record Write(double millis, boolean done) {}
 
-    private Page(LocalGroup group) {
-        this.group = group;
+    private Page(LocalNodes local, UpCluster cluster) {
+        this.local = local;
+        this.cluster = cluster;
     }
 
     /** Serves the page until the process ends. Returns its URL. */
-    static String serve(LocalGroup group) throws IOException {
+    static String serve(LocalNodes local, UpCluster cluster) throws IOException {
         var unused = new WebServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), group.pagePort()), new Page(group)::handle);
-        return "http://" + LocalGroup.HOST + ":" + group.pagePort();
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), local.pagePort()),
+                new Page(local, cluster)::handle);
+        return "http://" + LocalNodes.HOST + ":" + local.pagePort();
     }
 
     private void handle(HttpExchange exchange) throws IOException {
@@ -108,7 +116,7 @@ final class Page {
     }
 
     private synchronized View view() {
-        List<NodeView> nodes = group.nodes().stream()
+        List<NodeView> nodes = local.all().stream()
                 .map(node -> new NodeView(node.id(), node.port(), node.fault(), node.info()))
                 .toList();
         Optional<NodeView> leader = nodes.stream()
@@ -118,7 +126,7 @@ final class Page {
             add("Node " + node.id() + (leadership.isEmpty() ? " is the leader" : " won the election"), true);
             leadership = node.id() + node.epoch();
         });
-        return new View(leader.map(NodeView::id).orElse(""), nodes, List.copyOf(events));
+        return new View(leader.map(NodeView::id).orElse(""), nodes, List.copyOf(events), cluster.placement());
     }
 
     private synchronized void add(String text, boolean isElection) {
@@ -130,7 +138,7 @@ final class Page {
 
     /** Sends a command through the log, on the first node that has no fault. */
     private Write write() {
-        for (LocalNode node : group.nodes()) {
+        for (LocalNode node : local.all()) {
             if (node.fault() == LocalNode.Fault.NONE && !node.info().isEmpty()) {
                 return write(node);
             }
@@ -138,27 +146,30 @@ final class Page {
         return new Write(0, false);
     }
 
-    private static Write write(LocalNode node) {
+    private Write write(LocalNode node) {
         try (Jedis jedis = node.connect(WRITE_MILLIS)) {
             jedis.ping();
             long start = System.nanoTime();
-            jedis.ttl("page");
+            cluster.write(jedis);
             return new Write((System.nanoTime() - start) / 1e6, true);
         } catch (JedisException e) {
             return new Write(WRITE_MILLIS, false);
         }
     }
 
-    /** Executes "add", or a fault and the id of a node. */
+    /** Executes "add", or else "remove" or a fault with the id of a node. */
     private void act(HttpExchange exchange, String action) throws IOException, InterruptedException {
         try {
             if (action.equals("add")) {
-                add("Node " + group.add().id() + " joined as a voter", false);
+                add(cluster.add(), false);
             } else {
                 String[] words = action.split(" ", 2);
-                set(
-                        new LocalCluster<>(group.nodes()).process(words[words.length - 1]),
-                        LocalNode.Fault.valueOf(words[0]));
+                LocalNode node = new LocalCluster<>(local.all()).process(words[words.length - 1]);
+                if (words[0].equals("remove")) {
+                    add(cluster.remove(node), false);
+                } else {
+                    set(node, LocalNode.Fault.valueOf(words[0]));
+                }
             }
             WebServer.answer(exchange, 200, "done");
         } catch (IOException | IllegalArgumentException e) {

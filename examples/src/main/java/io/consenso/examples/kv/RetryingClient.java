@@ -13,9 +13,11 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Protocol;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -33,6 +35,9 @@ final class RetryingClient implements Closeable {
 
     private final InetSocketAddress server;
     private @Nullable Jedis jedis;
+
+    /** Whether the server has partitions. After ASKING, it runs a command of any of them. */
+    private boolean isCluster;
 
     RetryingClient(InetSocketAddress server) {
         this.server = server;
@@ -93,7 +98,12 @@ final class RetryingClient implements Closeable {
             throws IOException {
         List<Response<String>> responses = new ArrayList<>(words.size());
         try (Pipeline pipeline = connected().pipelined()) {
-            words.forEach(word -> responses.add(send.apply(pipeline, word)));
+            for (Map.Entry<String, Long> word : words) {
+                if (isCluster) {
+                    pipeline.sendCommand(Protocol.Command.ASKING, new String[0]);
+                }
+                responses.add(send.apply(pipeline, word));
+            }
             pipeline.sync();
         } catch (JedisConnectionException e) {
             close();
@@ -107,6 +117,7 @@ final class RetryingClient implements Closeable {
                 right += isRight.test(words.get(i), responses.get(i).get()) ? 1 : 0;
             } catch (JedisDataException e) {
                 why = String.valueOf(e.getMessage());
+                isCluster |= why.startsWith("MOVED");
                 requireTemporary(why);
                 failed.add(words.get(i));
             }
@@ -115,7 +126,7 @@ final class RetryingClient implements Closeable {
     }
 
     private static void requireTemporary(String error) throws IOException {
-        if (!error.startsWith("TRYAGAIN") && !error.startsWith("CLUSTERDOWN") && !error.startsWith("UNKNOWN")) {
+        if (Stream.of("TRYAGAIN", "CLUSTERDOWN", "UNKNOWN", "MOVED").noneMatch(error::startsWith)) {
             throw new IOException(error);
         }
     }

@@ -4,9 +4,11 @@ package io.consenso.examples.kv;
 
 import io.consenso.cli.Arguments;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.internal.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -30,7 +32,8 @@ final class UpCommand implements Callable<Integer> {
 
     @Option(
             names = "--data",
-            description = "Directory of all nodes' data; data/kv by default, data/kv-paxos for paxos.")
+            description =
+                    "Directory of all nodes' data; data/kv by default, data/kv-paxos for paxos; with --partitions, -partitions follows.")
     private Path data;
 
     @Option(
@@ -42,25 +45,42 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--maxmemory", converter = Arguments.Size.class, description = "As for node.")
     private Long maxMemory;
 
+    @Option(names = "--partitions", paramLabel = "N", description = "As for node.")
+    private Integer partitions;
+
+    @Option(names = "--copies", paramLabel = "N", description = "As for node.")
+    private Integer copies;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        // Logback reads it when the first logger is created.
+        System.setProperty("consenso.transport.log", "ERROR");
         Protocol protocol = Protocol.named(engine);
-        data = data == null ? defaultData(protocol) : data;
-        List<String> options = maxMemory == null ? List.of() : List.of("--maxmemory=" + maxMemory);
-        LocalGroup group = new LocalGroup(protocol, nodes, port, data, options);
-        String leader = group.start().id();
-        String page = Page.serve(group);
-        System.out.println(
-                "The cluster is running. Node " + leader + " is the leader. Every node accepts every command:");
-        for (LocalNode node : group.nodes()) {
-            System.out.println("  redis-cli -p " + node.port() + "    # " + node.describe());
+        if (partitions == null && copies != null) {
+            throw new IllegalArgumentException("--copies needs --partitions");
+        }
+        data = data == null ? Path.of(defaultData(protocol) + (partitions == null ? "" : "-partitions")) : data;
+        List<String> options = new ArrayList<>(List.of("--engine=" + protocol.word()));
+        if (maxMemory != null) {
+            options.add("--maxmemory=" + maxMemory);
+        }
+        LocalNodes local = new LocalNodes(nodes, port, data, options);
+        UpCluster cluster = partitions == null
+                ? new LocalGroup(local)
+                : new LocalPartitions(local, partitions, copies == null ? 3 : copies);
+        Launcher.requireFree(local.pagePort());
+        String greeting = cluster.start();
+        String page = Page.serve(local, cluster);
+        System.out.println("The cluster is running. " + greeting);
+        for (LocalNode node : local.all()) {
+            System.out.println("  " + cluster.cli() + " -p " + node.port() + "    # " + node.describe());
         }
         if (!isInstalled("redis-cli")) {
             System.out.println("redis-cli is not installed; Debian has it in redis-tools. Any Redis client works.");
         }
-        System.out.println("Watch it, and kill its leader, at " + page);
+        System.out.println("Watch it, and " + (partitions == null ? "kill its leader" : "add a node") + ", at " + page);
         System.out.println("Press Ctrl-C to stop it. The data stays in " + data + ".");
-        group.watch();
+        local.launcher().watch();
         return 0;
     }
 

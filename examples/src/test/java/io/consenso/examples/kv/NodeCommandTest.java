@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,40 @@ class NodeCommandTest {
         for (String source : List.of("", "consul:kv", "a=one", "file:", "dns:", "dns:a b")) {
             assertThatThrownBy(() -> settings("--members=" + source)).hasMessageStartingWith("--members: ");
         }
+    }
+
+    @Test
+    void clientsOfPartitionsLearnAnAddressThatTheyCanReach() {
+        assertThat(settings().partitions()).isEmpty();
+        assertThat(announced("--resp=three:2", "--zone=")).isEqualTo("three:2");
+        assertThat(announced("--resp=0.0.0.0:2", "--zone=eu-1a")).isEqualTo("one:2");
+        assertThat(announced("--resp=[::]:2", "--move-from-silent-node-after=30m"))
+                .isEqualTo("one:2");
+        assertThat(announced("--resp=0.0.0.0:2", "--announce=outside:9")).isEqualTo("outside:9");
+    }
+
+    private String announced(String resp, String flag) {
+        return settings("--partitions=4", "--members=a=one:1", resp, flag)
+                .partitions()
+                .orElseThrow()
+                .self()
+                .address();
+    }
+
+    @Test
+    void flagsOfPartitionsThatCannotWorkAreRefused() {
+        Map.of(
+                        "--zone=x", "--zone needs --partitions",
+                        "--copies=3", "--copies needs --partitions",
+                        "--partitions=0", "1 to 16384 partitions",
+                        "--partitions=4", "3 copies need as many nodes, but --peers has 1",
+                        "--partitions=4 --witnesses=a", "--witnesses is for one group",
+                        "--partitions=4 --join", "--join is for one group",
+                        "--partitions=4 --copies=1 --library-version=2", "libraryVersion of at least 3",
+                        "--partitions=4 --copies=1 --move-from-silent-node-after=300",
+                                "without a unit is in milliseconds")
+                .forEach((flags, message) ->
+                        assertThatThrownBy(() -> settings(flags.split(" "))).hasMessageContaining(message));
     }
 
     @Test

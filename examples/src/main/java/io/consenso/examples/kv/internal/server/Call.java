@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv.internal.server;
 
+import io.consenso.Bytes;
+import io.consenso.ReadMode;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
-import io.consenso.examples.kv.internal.store.Usage;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** What a request asks the server to do. */
@@ -18,7 +21,13 @@ sealed interface Call {
      * @param isLocal whether the node answers from its own state, whatever the mode of reads is
      * @param finish converts the reply of the store, or the error
      */
-    record Store(KvCommand command, boolean isLocal, UnaryOperator<Reply> finish) implements Call {}
+    record Store(Target target, KvCommand command, boolean isLocal, UnaryOperator<Reply> finish) implements Call {}
+
+    /** Where a command or query of the store runs. {@link Backend} describes the functions. */
+    record Target(
+            BiFunction<Bytes, Integer, CompletableFuture<Bytes>> propose,
+            BiFunction<Bytes, ReadMode, CompletableFuture<Bytes>> query,
+            LongSupplier longestValueBytes) {}
 
     /** Work of the connection. It starts after the requests before it have started. */
     record Here(Action action) implements Call {}
@@ -29,12 +38,12 @@ sealed interface Call {
         CompletableFuture<Reply> start() throws Refusal;
     }
 
-    static Call of(KvCommand command) {
-        return new Store(command, false, UnaryOperator.identity());
+    static Call of(Target target, KvCommand command) {
+        return new Store(target, command, false, UnaryOperator.identity());
     }
 
-    static Call ofUsage(boolean isLocal, UnaryOperator<Reply> finish) {
-        return new Store(new KvCommand(Op.USAGE), isLocal, finish);
+    static Call ofUsage(Target target, boolean isLocal, UnaryOperator<Reply> finish) {
+        return new Store(target, new KvCommand(Op.USAGE), isLocal, finish);
     }
 
     static Call answered(Reply reply) {
@@ -42,21 +51,9 @@ sealed interface Call {
     }
 
     /** Converts a request. The call of an invalid one returns the error. */
-    static Call of(Request request, Session session, Backend backend, ClientMemory clients) {
+    static Call of(Request request, Session session, Service service, ClientMemory clients) {
         try {
-            Verb verb = Verb.of(request);
-            if (verb.kind() == Verb.Kind.STORE) {
-                return of(KvRequests.translate(verb, request));
-            } else if (verb.kind() == Verb.Kind.ADMINISTRATION) {
-                return new Here(() -> new Administration(backend)
-                        .run(verb, request)
-                        .exceptionally(failure -> Failures.reply(failure, verb == Verb.TRANSFER)));
-            } else if (verb == Verb.INFO) {
-                return ofUsage(true, answer -> Info.render(backend, clients, request, Usage.of(answer)));
-            } else if (verb == Verb.CONFIG) {
-                return Config.call(request, clients);
-            }
-            return new Here(() -> CompletableFuture.completedFuture(session.answer(verb, request)));
+            return service.call(request, session, clients);
         } catch (Refusal refusal) {
             return answered(refusal.reply());
         }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** CONFIG GET and CONFIG SET. Only {@code maxmemory} can change, and it is in the store. */
+/** CONFIG GET and CONFIG SET. Only {@code maxmemory} can change, and the target has it. */
 final class Config {
     private static final String MAXMEMORY = "maxmemory";
     private static final List<String> NAMES =
@@ -24,15 +24,15 @@ final class Config {
 
     private Config() {}
 
-    static Call call(Request request, ClientMemory clients) throws Refusal {
+    static Call call(Call.Target target, Request request, ClientMemory clients) throws Refusal {
         return switch (request.upper(1)) {
-            case "GET" -> get(request, clients);
-            case "SET" -> Call.of(set(request));
+            case "GET" -> get(target, request, clients);
+            case "SET" -> Call.of(target, set(request));
             default -> throw request.unknownSubcommand();
         };
     }
 
-    private static Call get(Request request, ClientMemory clients) throws Refusal {
+    private static Call get(Call.Target target, Request request, ClientMemory clients) throws Refusal {
         if (request.size() < 3) {
             throw Refusal.arity("config|get");
         }
@@ -41,6 +41,7 @@ final class Config {
             return Call.answered(describe(found, clients, 0));
         }
         return Call.ofUsage(
+                target,
                 false,
                 answer -> Usage.of(answer)
                         .map(usage -> describe(found, clients, usage.bytesMax()))

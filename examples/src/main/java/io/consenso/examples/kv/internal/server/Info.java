@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The answer to INFO, in the format of Redis, with a section about the replica. */
+/** The answer to INFO, in the format of Redis, with sections about this server. */
 final class Info {
     private static final Set<String> EVERYTHING = Set.of("ALL", "EVERYTHING", "DEFAULT");
     private static final int VALUE_LENGTH_MAX = 8_000;
@@ -25,11 +25,17 @@ final class Info {
     /**
      * Returns the requested sections.
      *
+     * @param own the sections about the replica or the partitions
      * @param usage empty if the store has not answered
      */
-    static Reply render(Backend backend, ClientMemory clients, Request request, Optional<Usage> usage) {
+    static Reply render(
+            Session.Server server,
+            Map<String, Map<String, Object>> own,
+            ClientMemory clients,
+            Request request,
+            Optional<Usage> usage) {
         StringBuilder text = new StringBuilder();
-        sections(backend, clients, usage).forEach((name, fields) -> {
+        sections(server.mode(), own, clients, usage).forEach((name, fields) -> {
             if (isWanted(name.toUpperCase(Locale.ROOT), request)) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(name).append("\r\n");
                 fields.forEach((key, value) -> text.append(key)
@@ -49,10 +55,10 @@ final class Info {
     }
 
     private static Map<String, Map<String, Object>> sections(
-            Backend backend, ClientMemory clients, Optional<Usage> usage) {
+            String mode, Map<String, Map<String, Object>> own, ClientMemory clients, Optional<Usage> usage) {
         Map<String, Object> server = new LinkedHashMap<>();
         server.put("redis_version", Session.REDIS_VERSION);
-        server.put("redis_mode", "standalone");
+        server.put("redis_mode", mode);
         server.put("process_id", ProcessHandle.current().pid());
         Map<String, Object> connections = new LinkedHashMap<>();
         connections.put("connected_clients", clients.connections());
@@ -61,7 +67,7 @@ final class Info {
         sections.put("Server", server);
         sections.put("Clients", connections);
         sections.put("Memory", memory(clients, usage));
-        sections.put("Consenso", consenso(backend, usage));
+        sections.putAll(own);
         sections.put("Keyspace", usage.map(Info::keyspace).orElse(Map.of()));
         return sections;
     }
@@ -77,7 +83,7 @@ final class Info {
         return fields;
     }
 
-    private static Map<String, Object> consenso(Backend backend, Optional<Usage> usage) {
+    static Map<String, Object> ofReplica(Backend backend, Optional<Usage> usage) {
         Status status = backend.status().get();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", backend.nodeId());

@@ -43,10 +43,7 @@ final class Pipeline {
 
     private static final int LOGGED_READ_BYTES_MAX = 64 << 10;
 
-    /** Enough for the answer to INFO, COMMAND or MEMBERS. */
-    private static final int DESCRIPTION_BYTES = 4 << 10;
-
-    private final Backend backend;
+    private final Service service;
     private final ReadMode reads;
     private final Session session;
     private final ClientMemory clients;
@@ -69,14 +66,14 @@ final class Pipeline {
 
     /** @param wake called on any thread when a reply has arrived */
     Pipeline(
-            Backend backend,
+            Service service,
             ReadMode reads,
             Session session,
             ClientMemory clients,
             ClientMemory.Account account,
             RespWriter writer,
             Runnable wake) {
-        this.backend = backend;
+        this.service = service;
         this.reads = reads;
         this.session = session;
         this.clients = clients;
@@ -116,10 +113,10 @@ final class Pipeline {
 
     /** Adds a request for which the connection has taken this much memory, including {@link #SLOT_BYTES}. */
     void add(Request request, long takenBytes) {
-        Call call = Call.of(request, session, backend, clients);
+        Call call = Call.of(request, session, service, clients);
         Slot slot = new Slot(call, takenBytes - SHORT_REPLY_BYTES);
         if (!(call instanceof Call.Store store) || store.command().op() == Op.USAGE) {
-            slot.neededBytes = Verb.describesServer(request) ? DESCRIPTION_BYTES : 0;
+            slot.neededBytes = service.descriptionBytes(request);
         }
         waiting.add(slot);
     }
@@ -174,14 +171,14 @@ final class Pipeline {
         }
         KvCommand command = store.command();
         if (!command.op().isRead()) {
-            return inQuery == 0 && reserve(slot, replyBytesMax(command), true) && propose(slot, command);
+            return inQuery == 0 && reserve(slot, replyBytesMax(store), true) && propose(slot, store);
         }
         // These read many keys, so a connection runs one at a time.
         boolean isScan = command.op() == Op.KEYS || command.op() == Op.SCAN;
         if (inLog > 0) {
-            long bytes = replyBytesMax(command);
+            long bytes = replyBytesMax(store);
             boolean isShort = !isScan && command.op() != Op.USAGE && bytes <= LOGGED_READ_BYTES_MAX;
-            return isShort && reserve(slot, bytes, false) && propose(slot, command);
+            return isShort && reserve(slot, bytes, false) && propose(slot, store);
         }
         return (!isScan || inQuery == 0)
                 && reserveAnswer(slot, isScan || command.valuesInReply() > 0)
@@ -202,12 +199,12 @@ final class Pipeline {
         return true;
     }
 
-    private long replyBytesMax(KvCommand command) {
-        int values = command.valuesInReply();
+    private long replyBytesMax(Call.Store store) {
+        int values = store.command().valuesInReply();
         if (values == 0) {
             return 0;
         }
-        long longest = Math.max(backend.longestValueBytes().getAsLong(), writtenBytesMax) + appendedBytes;
+        long longest = Math.max(store.target().longestValueBytes().getAsLong(), writtenBytesMax) + appendedBytes;
         return Reply.FRAMING_BYTES + values * (Reply.FRAMING_BYTES + Math.min(longest, KvCommand.COMMAND_BYTES_MAX));
     }
 
@@ -236,7 +233,8 @@ final class Pipeline {
         account.leaveQueue();
     }
 
-    private boolean propose(Slot slot, KvCommand command) {
+    private boolean propose(Slot slot, Call.Store store) {
+        KvCommand command = store.command();
         begin(slot, Route.LOG);
         inLog++;
         Bytes encoded = command.encode();
@@ -246,7 +244,7 @@ final class Pipeline {
             writtenBytesMax = Math.max(writtenBytesMax, encoded.length());
         }
         boolean isRead = command.op().isRead() || command.op() == Op.TTL;
-        await(backend.propose().apply(encoded, command.op().version()), slot, isRead);
+        await(store.target().propose().apply(encoded, command.op().version()), slot, isRead);
         return true;
     }
 
@@ -255,7 +253,7 @@ final class Pipeline {
         inQuery++;
         KvCommand within = new KvCommand(
                 Op.WITHIN, Bytes.ofLong(slot.reservedBytes), store.command().encode());
-        await(backend.query().apply(within.encode(), store.isLocal() ? ReadMode.LOCAL : reads), slot, true);
+        await(store.target().query().apply(within.encode(), store.isLocal() ? ReadMode.LOCAL : reads), slot, true);
         return true;
     }
 

@@ -63,7 +63,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
     private int queuedChecks;
 
     /** What all connections of a server share. */
-    record Shared(Backend backend, ReadMode reads, ClientMemory clients) {}
+    record Shared(Service service, ReadMode reads, ClientMemory clients) {}
 
     RespConnection(
             Channel channel,
@@ -76,7 +76,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
         this.account = account;
         writer = new RespWriter(channel, account, this::sent);
         pipeline = new Pipeline(
-                shared.backend(), shared.reads(), session, shared.clients(), account, writer, this::advanceSoon);
+                shared.service(), shared.reads(), session, shared.clients(), account, writer, this::advanceSoon);
         account.wakeWith(this::advanceSoon);
     }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.consenso.ReadMode;
 import io.consenso.examples.HostPort;
+import io.consenso.examples.kv.internal.cluster.ClusterBackend;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -85,7 +86,14 @@ public final class RespServer implements Closeable {
      */
     public static RespServer bind(InetSocketAddress address, Backend backend, ReadMode reads, ClientMemory clients)
             throws IOException {
-        return new RespServer(address, new RespConnection.Shared(backend, reads, clients));
+        return new RespServer(address, new RespConnection.Shared(new GroupService(backend), reads, clients));
+    }
+
+    /** Does the same for partitions, with the protocol of Redis Cluster. */
+    public static RespServer bind(
+            InetSocketAddress address, ClusterBackend backend, ReadMode reads, ClientMemory clients)
+            throws IOException {
+        return new RespServer(address, new RespConnection.Shared(new ClusterService(backend), reads, clients));
     }
 
     private void serve(SocketChannel client) {
@@ -101,9 +109,7 @@ public final class RespServer implements Closeable {
                 shared,
                 new Session(lastId.incrementAndGet()),
                 account.get(),
-                ready.computeIfAbsent(
-                        client.eventLoop(),
-                        loop -> new ReadyConnections(loop, shared.backend().batch())));
+                ready.computeIfAbsent(client.eventLoop(), loop -> new ReadyConnections(loop, shared.service()::batch)));
         connections.put(connection, client.eventLoop());
         client.closeFuture().addListener(closed -> connections.remove(connection));
         client.pipeline().addLast(connection);

@@ -15,11 +15,20 @@ final class Session {
     static final String REDIS_VERSION = "7.2.0";
 
     private static final int NAME_BYTES_MAX = 1_024;
-    private static final Reply COMMANDS = Verb.list();
 
     private final long id;
     private Bytes name = Bytes.EMPTY;
     private long protocol = 2;
+    private boolean isReadOnly;
+    private boolean isAsking;
+
+    /**
+     * What a server says about itself.
+     *
+     * @param mode standalone or cluster
+     * @param commands the items of the answer to COMMAND
+     */
+    record Server(String mode, List<Reply> commands) {}
 
     Session(long id) {
         this.id = id;
@@ -29,15 +38,31 @@ final class Session {
         return protocol == 3;
     }
 
-    Reply answer(Verb verb, Request request) throws Refusal {
+    /** Returns whether READONLY is in effect. */
+    boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    void setReadOnly(boolean readOnly) {
+        isReadOnly = readOnly;
+    }
+
+    /** Notes whether this request is ASKING, and returns whether the one before it was. */
+    boolean swapAsking(boolean asking) {
+        boolean before = isAsking;
+        isAsking = asking;
+        return before;
+    }
+
+    Reply answer(Server server, Verb verb, Request request) throws Refusal {
         return switch (verb) {
             case PING -> ping(request);
             case ECHO -> new Reply.Bulk(request.word(1));
             case QUIT -> Reply.Status.OK;
             case SELECT -> select(request.word(1));
-            case HELLO -> hello(request);
+            case HELLO -> hello(server, request);
             case CLIENT -> client(request);
-            case COMMAND -> command(request);
+            case COMMAND -> command(server, request);
             default -> throw new IllegalArgumentException(verb + " is not answered by the connection");
         };
     }
@@ -64,7 +89,7 @@ final class Session {
         return Reply.Status.OK;
     }
 
-    private Reply hello(Request request) throws Refusal {
+    private Reply hello(Server server, Request request) throws Refusal {
         Long version = request.size() > 1 ? Decimal.parse(request.word(1)) : Long.valueOf(protocol);
         if (version == null) {
             throw new Refusal("ERR Protocol version is not an integer or out of range");
@@ -84,7 +109,7 @@ final class Session {
                 Reply.bulk("id"),
                 new Reply.Int(id),
                 Reply.bulk("mode"),
-                Reply.bulk("standalone"),
+                Reply.bulk(server.mode()),
                 Reply.bulk("role"),
                 Reply.bulk("master"),
                 Reply.bulk("modules"),
@@ -163,21 +188,21 @@ final class Session {
         return Reply.Status.OK;
     }
 
-    private static Reply command(Request request) throws Refusal {
+    private static Reply command(Server server, Request request) throws Refusal {
         if (request.size() == 1) {
-            return COMMANDS;
+            return new Reply.Array(server.commands());
         }
         return switch (request.upper(1)) {
             case "COUNT" -> {
                 requireSubcommand(request, 2);
-                yield new Reply.Int(Verb.values().length);
+                yield new Reply.Int(server.commands().size());
             }
             case "DOCS" -> new Reply.Pairs(List.of());
             default -> throw request.unknownSubcommand();
         };
     }
 
-    private static void requireSubcommand(Request request, int words) throws Refusal {
+    static void requireSubcommand(Request request, int words) throws Refusal {
         if (request.size() != words) {
             throw Refusal.arity((request.name() + "|" + request.upper(1)).toLowerCase(Locale.ROOT));
         }

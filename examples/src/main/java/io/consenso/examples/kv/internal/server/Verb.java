@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv.internal.server;
 
+import io.consenso.Bytes;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
 import java.util.Arrays;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** The supported commands with their number of words. A negative number is a minimum, as in Redis. */
 public enum Verb {
@@ -63,6 +65,9 @@ public enum Verb {
         /** It moves leadership or changes the members. */
         ADMINISTRATION
     }
+
+    /** Enough for the answer to INFO, COMMAND or MEMBERS. */
+    static final int DESCRIPTION_BYTES = 4 << 10;
 
     /** The commands for other data types that redis-benchmark sends. */
     private static final Set<String> OTHER_TYPES =
@@ -125,28 +130,49 @@ public enum Verb {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the answer to COMMAND: name, arity, flags, first key, last key, step. */
-    static Reply list() {
-        return new Reply.Array(Arrays.stream(values()).map(Verb::describe).toList());
+    /** Returns the keys of a request that has the right number of words. */
+    List<Bytes> keys(Request request) {
+        if (lastKey() >= 0) {
+            return request.words().subList(1, 1 + lastKey());
+        }
+        return IntStream.iterate(1, at -> at < request.size(), at -> at + step())
+                .mapToObj(request::word)
+                .toList();
     }
 
-    private Reply describe() {
+    /** Returns whether the command only reads the store. */
+    boolean isReadOnly() {
+        return flags.startsWith("readonly");
+    }
+
+    Reply describe() {
+        return describe(lower(), arity, flags, firstKey(), lastKey(), step());
+    }
+
+    /** Returns an item of the answer to COMMAND. */
+    static Reply describe(String name, int arity, String flags, int firstKey, int lastKey, int step) {
         List<Reply> flagList = Arrays.stream(flags.split(" "))
                 .filter(flag -> !flag.isEmpty())
                 .<Reply>map(Reply.Status::new)
                 .toList();
         return new Reply.Array(List.of(
-                Reply.bulk(lower()),
+                Reply.bulk(name),
                 new Reply.Int(arity),
                 new Reply.Members(flagList),
-                new Reply.Int(firstKey()),
-                new Reply.Int(lastKey()),
-                new Reply.Int(this == MSET ? 2 : firstKey())));
+                new Reply.Int(firstKey),
+                new Reply.Int(lastKey),
+                new Reply.Int(step)));
+    }
+
+    private int step() {
+        return this == MSET ? 2 : firstKey();
     }
 
     private int firstKey() {
-        boolean isKeyed = kind == Kind.STORE;
-        return isKeyed && !Set.of(DBSIZE, FLUSHALL, FLUSHDB, KEYS, SCAN).contains(this) ? 1 : 0;
+        return switch (this) {
+            case DBSIZE, FLUSHALL, FLUSHDB, KEYS, SCAN -> 0;
+            default -> kind == Kind.STORE ? 1 : 0;
+        };
     }
 
     private int lastKey() {

@@ -15,6 +15,9 @@ import java.util.OptionalLong;
  * <p>These numbers decide what logged commands do. Changing one needs a new {@link KvCommand#VERSION}.
  */
 public final class MemoryLimit {
+    /** The reply to a command that a full store refuses. */
+    public static final Reply FULL = new Reply.Failure("OOM command not allowed when used memory > 'maxmemory'.");
+
     /** A leaf, its share of the trie, and the {@code Bytes} of key and value. */
     private static final int PAIR_BYTES = 96;
 

@@ -60,6 +60,11 @@ public sealed interface Reply {
         return new Failure("ERR " + text);
     }
 
+    /** Returns the error that replaces a list of more than so many bytes. */
+    static Reply longerThan(long bytesMax) {
+        return error("reply longer than " + bytesMax + " bytes; ask for fewer keys at a time");
+    }
+
     /** Returns an error whose message may contain text of peers or other clients. */
     static Failure foreignError(String kind, String message) {
         return new Failure(kind + " " + new String(ForeignText.line(message).getBytes(UTF_8), ISO_8859_1));

@@ -23,7 +23,11 @@ public final class SnapshotMap {
     private static final int BITS = 5;
 
     /** A cursor is this part of a hash. JavaScript clients cannot hold longer numbers. */
-    private static final long CURSOR_MASK = (1L << (10 * BITS)) - 1;
+
+    /** The cursors of {@link #scan} have only so many low bits. */
+    public static final int CURSOR_BITS = 10 * BITS;
+
+    public static final long CURSOR_MASK = (1L << CURSOR_BITS) - 1;
 
     private static final Slot[] NO_SLOTS = {};
 

@@ -7,6 +7,7 @@ import io.consenso.ReplicatedState.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -17,10 +18,23 @@ public final class SnapshotRoom {
     private static final Logger LOG = ForeignText.logger(SnapshotRoom.class);
 
     private final long heapBytes;
+    private final int stores;
+    private final LongSupplier allBytes;
     private volatile CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
 
     public SnapshotRoom(long heapBytes) {
+        this(heapBytes, 1, () -> 0);
+    }
+
+    /**
+     * Creates the room of one of several stores that share the heap.
+     *
+     * @param allBytes returns what all of them take, with their snapshots
+     */
+    public SnapshotRoom(long heapBytes, int stores, LongSupplier allBytes) {
         this.heapBytes = heapBytes;
+        this.stores = stores;
+        this.allBytes = allBytes;
     }
 
     /** Returns a snapshot that writes this content, and releases these captures. */
@@ -43,9 +57,11 @@ public final class SnapshotRoom {
         };
     }
 
-    /** Waits for a snapshot that is being written if it keeps a sixteenth of the heap, and half with the store. */
+    /** Waits for a snapshot that is being written if it keeps its share of a sixteenth of the heap, and half is used. */
     public void await(long storeBytes, long keptBytes) {
-        if (keptBytes > heapBytes / 16 && storeBytes + keptBytes > heapBytes / 2 && !written.isDone()) {
+        if (keptBytes > heapBytes / 16 / stores
+                && Math.max(storeBytes + keptBytes, allBytes.getAsLong()) > heapBytes / 2
+                && !written.isDone()) {
             LOG.warn(
                     "Requests wait for a snapshot, which keeps {} MiB of old values. A larger heap avoids this",
                     keptBytes >> 20);

@@ -66,7 +66,7 @@ class ClientLimitsTest {
         private final EmbeddedChannel channel = new EmbeddedChannel(this);
         private final RespConnection connection = new RespConnection(
                 channel,
-                new RespConnection.Shared(backend, ReadMode.LINEARIZABLE, memory),
+                new RespConnection.Shared(new GroupService(backend), ReadMode.LINEARIZABLE, memory),
                 new Session(1),
                 memory.open().orElseThrow(),
                 ready);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.examples.kv.FakeReplica;
 import io.consenso.examples.kv.KvStore;
 import io.consenso.examples.kv.internal.server.RequestReader.ProtocolViolation;
 import io.consenso.examples.kv.internal.store.Decimal;
@@ -42,6 +43,7 @@ import net.jqwik.api.constraints.StringLength;
 /** Any input gives a value or a clear error. */
 @PropertyDefaults(tries = 300)
 class KvParserProperties {
+    private static final Service SERVICE = new GroupService(new FakeReplica().backend());
     private static final int REQUEST_BYTES_MAX = 1_000;
 
     private static Bytes bytes(String text) {
@@ -149,7 +151,7 @@ class KvParserProperties {
     void anyRequestBecomesACommandOrARefusal(@ForAll Verb verb, @ForAll("words") List<String> args) {
         List<Bytes> words = new ArrayList<>(List.of(bytes(verb.name())));
         args.forEach(arg -> words.add(bytes(arg)));
-        Call call = Call.of(new Request(words), new Session(1), null, new ClientMemory(1, 1));
+        Call call = Call.of(new Request(words), new Session(1), SERVICE, new ClientMemory(1, 1));
         if (call instanceof Call.Store store) {
             assertThat(KvCommand.decode(store.command().encode())).isEqualTo(store.command());
         }

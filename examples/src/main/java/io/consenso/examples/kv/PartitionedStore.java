@@ -1,0 +1,152 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.kv;
+
+import io.consenso.Addresses;
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.autopilot.WantedMembers;
+import io.consenso.examples.AutopilotFlags;
+import io.consenso.examples.HostPort;
+import io.consenso.examples.Parts;
+import io.consenso.examples.kv.internal.cluster.ClusterBackend;
+import io.consenso.examples.kv.internal.cluster.ClusterBus;
+import io.consenso.examples.kv.internal.cluster.LocalCopies;
+import io.consenso.examples.kv.internal.cluster.Slots;
+import io.consenso.examples.kv.internal.server.ClientMemory;
+import io.consenso.examples.kv.internal.server.RespServer;
+import io.consenso.examples.kv.internal.store.KvCommand;
+import io.consenso.examples.kv.internal.store.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.SnapshotRoom;
+import io.consenso.partitions.Partitions;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.ReplicaListener;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+
+/** Runs a {@link KvStore} for each partition on this node, and serves all partitions as a Redis Cluster. */
+final class PartitionedStore {
+    private static final Logger LOG = ForeignText.logger(PartitionedStore.class);
+    private static final long PERIOD_MILLIS = 20;
+    private static final Bytes TICK = new KvCommand(Op.TICK).encode();
+
+    private final KvNode.Settings settings;
+    private final LocalCopies copies;
+    private final ClusterBus bus;
+    private final Partitions partitions;
+
+    /** The last empty command of each partition. Only the timer uses it. */
+    private final Map<Integer, CompletableFuture<Bytes>> ticks = new HashMap<>();
+
+    private PartitionedStore(KvNode.Settings settings, LocalCopies copies, ClusterBus bus, Partitions partitions) {
+        this.settings = settings;
+        this.copies = copies;
+        this.bus = bus;
+        this.partitions = partitions;
+    }
+
+    /** Starts the partitions and the servers, and adds them to the parts. */
+    static void start(
+            Node node, KvNode.Settings settings, PartitionFlags.Settings flags, ClientMemory clients, Parts parts)
+            throws IOException {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        LocalCopies copies = new LocalCopies(settings.maxMemory().orElse(LeaderTimer.defaultLimit(heapBytes)));
+        ClusterBus bus = parts.add(ClusterBus.open(node.transport(), new Slots(flags.count()), flags.self(), copies));
+        AutopilotFlags.Settings members = settings.autopilot()
+                .orElseGet(() -> new AutopilotFlags.Settings(
+                        WantedMembers.of(
+                                Addresses.formatPeers(settings.network().peers())),
+                        AutopilotOptions.defaults()));
+        Partitions partitions = parts.add(flags.builder()
+                .engine(settings.engine())
+                .autopilot(members.options())
+                .stateMachine(partition -> {
+                    KvStore store = new KvStore(new SnapshotRoom(heapBytes, flags.count(), copies::heapBytes));
+                    copies.add(partition, store.gauges());
+                    return store;
+                })
+                .listener(partition -> new Reporter(node.self(), partition, copies))
+                .start(node, bus.watch(members.wanted())));
+        new PartitionedStore(settings, copies, bus, partitions).serve(node, clients, parts);
+        // They close first, so that the node serves while its copies move away.
+        parts.add(partitions);
+    }
+
+    private void serve(Node node, ClientMemory clients, Parts parts) throws IOException {
+        if (settings.http().isPresent()) {
+            parts.add(PartitionProbes.serve(node, partitions, settings.http().get()));
+        }
+        ClusterBackend backend = new ClusterBackend(
+                partitions::partition, bus::topology, copies, KvStore.ANSWER_BYTES_MAX, this::status);
+        parts.add(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
+        // Only now may other nodes learn the address for clients.
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        parts.<AutoCloseable>add(timer::shutdown);
+        var unused = timer.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        try {
+            bus.tick();
+            // Log time advances only with commands.
+            ticks.values().removeIf(CompletableFuture::isDone);
+            copies.forEachExpired(System.currentTimeMillis(), partition -> {
+                if (!ticks.containsKey(partition)) {
+                    ticks.put(partition, partitions.partition(partition).propose(TICK));
+                }
+            });
+        } catch (RuntimeException e) {
+            // The executor would end the timer silently.
+            LOG.error("the timer has failed, and tries again", e);
+        }
+    }
+
+    private Map<String, Object> status() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("node", settings.network().self());
+        fields.put("engine", settings.engine().name());
+        fields.put("partitions", partitions.count());
+        fields.put("holds", numbers(copies.held()));
+        fields.put("leads", numbers(copies.led().keySet()));
+        fields.put("problem", partitions.health().problem().orElse(""));
+        fields.put("advice", partitions.advice().orElse(""));
+        return fields;
+    }
+
+    private static String numbers(Set<Integer> partitions) {
+        return partitions.stream().sorted().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    /** Follows the replica of one partition. */
+    private record Reporter(PeerId self, int partition, LocalCopies copies) implements ReplicaListener {
+        @Override
+        public void onRole(Role role, long epoch) {
+            copies.setRole(partition, role, epoch);
+            if (role == Role.LEADER) {
+                LOG.info("{}: leads partition {} in epoch {}", self, partition, epoch);
+            }
+        }
+
+        @Override
+        public void onHalted(Throwable cause) {
+            KvNode.exitAfterHalt(cause);
+        }
+
+        @Override
+        public void onClosed() {
+            copies.remove(partition);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.kv;
+
+import static io.consenso.examples.kv.ClusterNodes.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.consenso.examples.kv.internal.cluster.Slots;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts a node again, alone or with other flags. */
+@Tag("process")
+class PartitionedStartTest {
+    @TempDir
+    Path data;
+
+    @Test
+    void aNodeRefusesAnotherLayoutAndThenServesWithoutTheDirectory() throws IOException, InterruptedException {
+        try (ClusterNodes nodes = new ClusterNodes(data, "--partitions=3", "--copies=1", "--engine=paxos")) {
+            nodes.startAll();
+            String key = RedisClusterTest.keyOf(
+                    new Slots(3), nodes.numbers("a", "leads").get(0));
+            nodes.call("a", a -> a.set(key, "stays"));
+            ClusterNodes.IDS.forEach(nodes::stop);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> nodes.start("a", List.of("--engine=paxos")))
+                    .withMessageContaining("has the data of partitions");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> nodes.start("a", List.of("--engine=paxos", "--partitions=4")))
+                    .withMessageContaining("started with 4 partitions, but its data has 3");
+            nodes.start("a");
+            await("readiness", () -> nodes.status("a", "ready") == 200);
+            assertThat(nodes.status("a", "live")).isEqualTo(200);
+            assertThat(nodes.status("a", "metrics")).isEqualTo(200);
+            assertThat(nodes.<String>call("a", a -> a.getDel(key))).isEqualTo("stays");
+        }
+    }
+
+    @Test
+    void theDataOfOneGroupIsRefusedAndStays() throws IOException {
+        try (ClusterNodes nodes = new ClusterNodes(data)) {
+            nodes.want(List.of("a"));
+            nodes.start("a");
+            nodes.call("a", a -> a.set("key", "stays"));
+            nodes.stop("a");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> nodes.start("a", List.of("--partitions=4", "--copies=1")))
+                    .withMessageContaining("has the data of one group");
+            nodes.start("a");
+            assertThat(nodes.<String>call("a", a -> a.get("key"))).isEqualTo("stays");
+        }
+    }
+}
