@@ -26,6 +26,7 @@ import io.consenso.lab.smoke.kv.UpgradeScenario;
 import io.consenso.lab.smoke.ledger.LedgerKillScenario;
 import io.consenso.lab.smoke.ledger.LedgerMembersScenario;
 import io.consenso.lab.smoke.ledger.LedgerPowerScenario;
+import io.consenso.lab.smoke.partitions.PartitionsScenario;
 import io.consenso.lab.smoke.queue.QueueScenario;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,6 +116,7 @@ public final class Smoke implements Callable<Integer> {
                 new LedgerPowerScenario(true),
                 new AutopilotScenario("kv", isShort),
                 new AutopilotScenario("ledger", isShort),
+                new PartitionsScenario(),
                 new JobsScenario(queuedJobs, true),
                 new JobsScenario(queuedJobs, false),
                 new QueueScenario());
