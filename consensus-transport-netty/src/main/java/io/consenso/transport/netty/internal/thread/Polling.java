@@ -14,6 +14,8 @@ import java.util.function.LongSupplier;
  *
  * <p>Polling that finds nothing in time is a loss: it uses the processor, or it has given the processor to a thread that
  * keeps it for milliseconds. Pauses limit the losses to a twentieth of the time.
+ *
+ * <p>An idle thread does not poll. It has only short bursts, such as heartbeats, with long sleeps between them.
  */
 final class Polling implements SelectStrategy {
     private static final int PAUSE_FACTOR = 20;
@@ -24,12 +26,24 @@ final class Polling implements SelectStrategy {
     /** A longer loss has another cause, for example a pause of the process. */
     private static final long LOSS_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
+    private static final long LONG_SLEEP_NANOS = Duration.ofMillis(10).toNanos();
+
+    /** So many long sleeps, with only bursts between them, make a thread idle. */
+    private static final int IDLE_SLEEPS = 4;
+
+    /** How often a thread finds work in one burst. */
+    private static final int BURST_MAX = 24;
+
     private final long nanosMax;
     private final LongSupplier clock;
     private final BooleanSupplier hasNewTasks;
     private boolean isPolling;
     private long sinceNanos;
     private long pausedUntilNanos;
+    private boolean isAsleep;
+    private long asleepSinceNanos;
+    private int longSleeps;
+    private int burst;
 
     /**
      * @param nanosMax how long to poll before each sleep
@@ -54,24 +68,48 @@ final class Polling implements SelectStrategy {
 
     /** Polls once at most, because the event loop must also look for tasks of other threads. */
     private int poll(IntSupplier readySockets, boolean hasTasks) throws Exception {
+        if (isAsleep) {
+            onWake();
+        }
         if (hasTasks) {
             isPolling = false;
+            onWork();
             return readySockets.get();
         }
         long now = clock.getAsLong();
         if (!isPolling) {
             sinceNanos = now;
         }
-        if (now - sinceNanos >= nanosMax || now - pausedUntilNanos < 0) {
+        if (longSleeps == IDLE_SLEEPS || now - sinceNanos >= nanosMax || now - pausedUntilNanos < 0) {
             endWithLoss(now);
+            isAsleep = nanosMax > 0;
+            asleepSinceNanos = now;
             return SELECT;
         }
         int ready = readySockets.get();
         isPolling = false;
         if (ready == 0) {
             yieldProcessor(now);
+        } else {
+            onWork();
         }
         return ready;
+    }
+
+    private void onWake() {
+        isAsleep = false;
+        if (clock.getAsLong() - asleepSinceNanos >= LONG_SLEEP_NANOS) {
+            longSleeps = Math.min(longSleeps + 1, IDLE_SLEEPS);
+            burst = 0;
+        } else {
+            onWork();
+        }
+    }
+
+    private void onWork() {
+        if (longSleeps > 0 && ++burst > BURST_MAX) {
+            longSleeps = 0;
+        }
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // correctness does not depend on the yield

@@ -124,6 +124,28 @@ class PollingTest {
     }
 
     @Test
+    void anIdleThreadDoesNotPollAfterHeartbeats() throws Exception {
+        receive(10, 100 * MILLIS);
+        polledNanos = 0;
+        for (int i = 0; i < 100; i++) {
+            receive(1, 100 * MILLIS);
+            receive(3, 300 * MICROS);
+        }
+
+        assertThat(polledNanos).isZero();
+    }
+
+    @Test
+    void anIdleThreadPollsAgainWhenItGetsBusy() throws Exception {
+        receive(10, 100 * MILLIS);
+        receive(40, 100 * MICROS);
+        sleeps = 0;
+        receive(100, 100 * MICROS);
+
+        assertThat(sleeps).isZero();
+    }
+
+    @Test
     void zeroNeverPolls() throws Exception {
         polling = new Polling(0, this::now, () -> false);
         receive(100, MICROS);
