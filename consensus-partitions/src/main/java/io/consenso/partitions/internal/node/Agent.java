@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 final class Agent {
     /** Thousands of elections at once would overload a small machine. */
     private static final int STARTS_PER_INTERVAL_MAX = 128;
+
+    /** Each partition that is being founded keeps asking its peers. Too many would delay all answers until none counts. */
+    private static final int FOUNDINGS_MAX = 64;
 
     /** How many settled replicas it visits in each interval, for what no listener is told. */
     private static final int SAMPLE = 8;
@@ -79,6 +83,7 @@ final class Agent {
     // Lane only.
     private final SortedMap<Integer, Holding> holdings = new TreeMap<>();
     private final Set<Integer> unsettled = new TreeSet<>();
+    private final SortedSet<Integer> unready = new TreeSet<>();
     private final Set<Integer> asked = new HashSet<>();
     private Orders followed = given;
     private Map<String, String> addresses = Map.of();
@@ -313,7 +318,9 @@ final class Agent {
             return running;
         }
         replicas.close(partition);
-        if (starts >= STARTS_PER_INTERVAL_MAX) {
+        // Only lower numbers count, so all founders of the lowest partition that is not ready start it.
+        if (starts >= STARTS_PER_INTERVAL_MAX
+                || (mayFound && unready.headSet(partition).size() >= FOUNDINGS_MAX)) {
             return Optional.empty();
         }
         starts++;
@@ -360,6 +367,11 @@ final class Agent {
 
     private void hold(Holding holding) {
         isChanged |= !holding.equals(holdings.put(holding.getPartition(), holding));
+        if (holding.getReady()) {
+            unready.remove(holding.getPartition());
+        } else {
+            unready.add(holding.getPartition());
+        }
     }
 
     /** Deletes the replica if that is safe, and otherwise asks the members. Returns whether it is gone. */
@@ -371,6 +383,7 @@ final class Agent {
                 replicas.delete(partition);
                 // Rule 4: only now does the report lack the partition.
                 holdings.remove(partition);
+                unready.remove(partition);
                 foreign.remove(partition);
                 isChanged = true;
                 return true;
