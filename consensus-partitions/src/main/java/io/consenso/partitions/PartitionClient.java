@@ -4,6 +4,7 @@ package io.consenso.partitions;
 
 import io.consenso.Bytes;
 import io.consenso.GroupCalls;
+import io.consenso.Health;
 import io.consenso.MappedFuture;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
@@ -32,7 +33,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * }</pre>
  *
  * <p>The first calls wait until a node has told the number of partitions, for at most one request timeout more. Like a {@link
- * Client}, it stays with the first history of each partition: after a restore, open a new one. Thread-safe.
+ * Client}, it stays with the first history of each partition: after a restore, open a new one, or {@linkplain
+ * #followNewHistories follow}. Thread-safe.
  */
 public final class PartitionClient implements PartitionCalls, AutoCloseable {
     private final Host host;
@@ -99,6 +101,17 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
     @Override
     public CompletableFuture<Placement> placement() {
         return MappedFuture.of(router.placement(), picture -> new Placement(channel.names(), picture));
+    }
+
+    /** Does what {@link Client#followNewHistories} does, for each partition, and returns this client. */
+    public PartitionClient followNewHistories() {
+        router.followNewHistories();
+        return this;
+    }
+
+    /** Returns the worst {@link Client#health} among the partitions that this client has used. Never blocks. */
+    public Health health() {
+        return router.health();
     }
 
     /** Does what {@link Client#close} does, for all partitions and within about six seconds. Does not close the transport. */

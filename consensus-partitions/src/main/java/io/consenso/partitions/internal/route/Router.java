@@ -4,8 +4,10 @@ package io.consenso.partitions.internal.route;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.GroupCalls;
 import io.consenso.GroupPosition;
+import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
@@ -20,6 +22,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,8 +56,11 @@ public final class Router implements Channel.Handler {
     private final PlacementQueries placements;
     private final Map<Integer, Client> clients = new ConcurrentHashMap<>();
 
+    /** Changes under the lock of this. */
+    private volatile boolean isClosed;
+
     /** Guarded by this. */
-    private boolean isClosed;
+    private boolean followsNewHistories;
 
     /** @param count the number of partitions, or 0 if a node must tell it */
     public Router(Channel channel, Host host, ClientOptions options, int count, OwnReplicas own) {
@@ -62,6 +68,8 @@ public final class Router implements Channel.Handler {
         this.host = host;
         this.options = options;
         this.own = own;
+        // Otherwise each node would need a restart after the restore of one partition.
+        followsNewHistories = channel.isNode();
         callbacks = surroundings.around(host.lane(channel.names().set() + "-callbacks"));
         replies = host.lightLane(channel.names().set() + "-replies");
         locator = new Locator(channel, host, replies);
@@ -94,6 +102,22 @@ public final class Router implements Channel.Handler {
 
     public CompletableFuture<Picture> placement() {
         return placements.begin();
+    }
+
+    public synchronized void followNewHistories() {
+        followsNewHistories = true;
+        clients.values().forEach(Client::followNewHistories);
+    }
+
+    public Health health() {
+        if (isClosed) {
+            return new Health(false, Optional.of(ForeignText.reason(closed())));
+        }
+        return clients.values().stream()
+                .map(Client::health)
+                .filter(health -> !health.isReady())
+                .min(Comparator.comparing(Health::isLive))
+                .orElseGet(() -> new Health(true, Optional.empty()));
     }
 
     AwaitedLayout layout() {
@@ -148,8 +172,7 @@ public final class Router implements Channel.Handler {
             String group = channel.names().group(partition, layout.count());
             Client client = Client.open(
                     new HolderTransport(channel, group, locator.search(partition), own), group, options, host);
-            // Otherwise each node would need a restart after the restore of one partition.
-            return channel.isNode() ? client.followNewHistories() : client;
+            return followsNewHistories ? client.followNewHistories() : client;
         });
     }
 
