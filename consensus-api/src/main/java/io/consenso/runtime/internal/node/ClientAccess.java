@@ -41,6 +41,12 @@ public final class ClientAccess {
         servers.put(group, receiver);
     }
 
+    /** Returns whether the replica of the group ignores this client. */
+    public boolean ignores(String group, PeerId client) {
+        return servers.get(group) instanceof Restricted restricted
+                && !restricted.isServed().test(client);
+    }
+
     public void stopServing(String group) {
         servers.remove(group);
         transport.unsubscribe(Transport.FROM_CLIENT + group);

@@ -63,7 +63,7 @@ public final class GroupDirectory implements Transport.Receiver {
             ClientRequest request = ClientFrame.parse(frame, REQUEST_BYTES_MAX).request();
             ClientReply.Builder reply = ClientReply.newBuilder().setId(request.getId());
             if (request.hasGroupsAfter()) {
-                reply.setGroups(page(request.getGroupsAfter()));
+                reply.setGroups(page(from, request.getGroupsAfter()));
             } else {
                 reply.setLocation(Location.newBuilder().setSelf(node.self().value()));
             }
@@ -77,9 +77,12 @@ public final class GroupDirectory implements Transport.Receiver {
         }
     }
 
-    private GroupNames.Builder page(String after) {
+    private GroupNames.Builder page(PeerId client, String after) {
         GroupNames.Builder page = GroupNames.newBuilder();
-        groups.tailSet(after, false).stream().limit(PAGE_NAMES_MAX).forEach(page::addNames);
+        groups.tailSet(after, false).stream()
+                .filter(group -> !node.addresses().clients().ignores(group, client))
+                .limit(PAGE_NAMES_MAX)
+                .forEach(page::addNames);
         return page.setHasMore(page.getNamesCount() == PAGE_NAMES_MAX);
     }
 }
