@@ -64,6 +64,10 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
+      <artifactId>consensus-partitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
       <artifactId>consensus-kubernetes</artifactId>
     </dependency>
     <!-- Actuator brings Micrometer, and the application brings ShedLock and Spring Integration. -->

@@ -53,11 +53,12 @@ final class ActuatorConfiguration {
     static final class Metrics {
         /** Boot binds the meters when all beans exist, so the node has all its groups. A remote client has no node. */
         @Bean
-        MeterBinder consensoMetrics(ObjectProvider<Node> nodes) {
+        MeterBinder consensoMetrics(ObjectProvider<Node> nodes, GroupBeans beans) {
             return registry -> nodes.ifAvailable(node -> {
                 new NodeMetrics(node).bindTo(registry);
-                node.groups()
-                        .forEach((group, replica) -> new ReplicaMetrics(replica, group, node.self()).bindTo(registry));
+                node.groups().values().stream()
+                        .filter(replica -> !beans.isOfPartitions(replica.group()))
+                        .forEach(replica -> new ReplicaMetrics(replica, replica.group(), node.self()).bindTo(registry));
             });
         }
     }

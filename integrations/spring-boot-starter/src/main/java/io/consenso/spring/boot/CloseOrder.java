@@ -5,6 +5,8 @@ package io.consenso.spring.boot;
 import io.consenso.GroupCalls;
 import io.consenso.ReplicatedState;
 import io.consenso.coordination.service.Coordination;
+import io.consenso.partitions.PartitionCalls;
+import io.consenso.partitions.Partitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -40,7 +42,7 @@ final class CloseOrder implements ApplicationListener<ContextClosedEvent>, Destr
         // An executor that awaits its tasks does so only when its bean is destroyed.
         namesOf(Executor.class, TaskScheduler.class)
                 .filter(executor -> !needed.contains(executor))
-                .forEach(executor -> namesOf(GroupCalls.class, Coordination.class)
+                .forEach(executor -> namesOf(GroupCalls.class, PartitionCalls.class, Coordination.class)
                         .forEach(handle -> beans.registerDependentBean(handle, executor)));
         List<String> found = new ArrayList<>();
         for (String bean : beans.getSingletonNames()) {
@@ -72,7 +74,7 @@ final class CloseOrder implements ApplicationListener<ContextClosedEvent>, Destr
 
     @Override
     public boolean requiresDestruction(Object bean) {
-        return bean instanceof ReplicatedState;
+        return bean instanceof ReplicatedState || bean instanceof Partitions.StateMachineFactory;
     }
 
     @Override

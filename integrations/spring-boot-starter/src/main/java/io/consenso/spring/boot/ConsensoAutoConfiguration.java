@@ -5,6 +5,7 @@ package io.consenso.spring.boot;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.coordination.service.CoordinationOptions;
+import io.consenso.partitions.Partitions;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -42,7 +43,10 @@ public final class ConsensoAutoConfiguration {
         StrayMembers.check(environment);
         YamlScalars.check(settings);
         Mode mode = Mode.of(environment, context.getBeanFactory());
-        IgnoredSettings.check(environment, settings, mode);
+        boolean hasPartitions =
+                context.getBeanFactory().getBeanNamesForType(Partitions.StateMachineFactory.class, true, false).length
+                        > 0;
+        IgnoredSettings.check(environment, settings, mode, hasPartitions);
         mode.requireNoneMisplaced(environment, settings);
         return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), environment, mode);
     }
@@ -67,6 +71,7 @@ public final class ConsensoAutoConfiguration {
             GroupBeans beans,
             ObjectProvider<InMemoryCluster> test,
             ObjectProvider<ReplicaCustomizer> replicas,
+            ObjectProvider<PartitionsCustomizer> partitions,
             ObjectProvider<NettyOptionsCustomizer> transports,
             ObjectProvider<RocksOptionsCustomizer> storage) {
         beans.mode().requireAllowed(environment, properties.local());
@@ -75,7 +80,7 @@ public final class ConsensoAutoConfiguration {
                 "consenso.coordination.lease",
                 () -> new CoordinationOptions(
                         PeerId.of("any"), properties.coordination().lease()));
-        ReplicaSettings settings = new ReplicaSettings(properties, beans, replicas);
+        ReplicaSettings settings = new ReplicaSettings(properties, beans, replicas, partitions);
         NetworkSettings network = new NetworkSettings(properties.cluster(), environment, transports);
         return switch (beans.mode()) {
             case MEMBER -> new MemberGroups(settings, network, storage);

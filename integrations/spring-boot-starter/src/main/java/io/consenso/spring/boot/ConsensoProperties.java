@@ -36,6 +36,11 @@ import org.springframework.util.unit.DataSize;
  * @param formWithout Ids of members that have never been started, and for which a new group does not wait.
  * @param retiredGroups Groups in the data directory that the application has given up. Their data stays.
  * @param local Whether one replica in memory may run if neither members nor a client are configured. By default it may, except on a cloud platform and with the profile prod or production.
+ * @param partitions Number of partitions, if the application has a Partitions.StateMachineFactory. The same on all members, and it can never change.
+ * @param copies How many members hold each partition.
+ * @param zone Zone of this member. The copies of a partition spread over the zones. Give one to all members or to none.
+ * @param moveFromSilentNodeAfter How long a member must be silent before its copies of partitions move to others. By default, silence moves nothing.
+ * @param drainTimeout How long a member that is not wanted any more waits for its copies of partitions to move when it stops.
  */
 @ConfigurationProperties("consenso")
 record ConsensoProperties(
@@ -56,6 +61,11 @@ record ConsensoProperties(
         @DefaultValue @Delimiter(Delimiter.NONE) List<String> formWithout,
         @DefaultValue List<String> retiredGroups,
         @Nullable Boolean local,
+        @Nullable Integer partitions,
+        @DefaultValue("3") int copies,
+        @Nullable String zone,
+        @Nullable Duration moveFromSilentNodeAfter,
+        @DefaultValue("10m") Duration drainTimeout,
         @DefaultValue Autopilot autopilot,
         @DefaultValue Client client,
         @DefaultValue Node node,
@@ -111,12 +121,14 @@ record ConsensoProperties(
      * @param pendingMax How many requests for one group may wait for an answer.
      * @param pendingBytesMax Maximum size of these requests together.
      * @param followsNewHistories Whether the client continues after a group was restored, recovered or founded again, although acknowledged commands may be missing.
+     * @param partitionNames Names of the partitions that the client uses, although it has no factory for their state machines.
      */
     record Client(
             @DefaultValue @Delimiter(Delimiter.NONE) List<String> addresses,
             @DefaultValue("4096") int pendingMax,
             @DefaultValue("16MB") DataSize pendingBytesMax,
-            @DefaultValue("false") boolean followsNewHistories) {}
+            @DefaultValue("false") boolean followsNewHistories,
+            @DefaultValue List<String> partitionNames) {}
 
     /**
      * The limits that all groups share.
@@ -125,12 +137,14 @@ record ConsensoProperties(
      * @param connectionsMax How many connections may be open. By default, derived from the limit of open files.
      * @param stateMemoryBytes Memory outside the heap that all state machines in RocksDB share. By default, 112 MB.
      * @param stateFilesMax How many table files all state machines in RocksDB keep open. By default, 2048.
+     * @param snapshotBytesPerSecond How much all groups together send of their snapshots per second, for example to move partitions. By default, there is no limit.
      */
     record Node(
             @Nullable DataSize memoryBytesMax,
             @Nullable Integer connectionsMax,
             @Nullable DataSize stateMemoryBytes,
-            @Nullable Integer stateFilesMax) {}
+            @Nullable Integer stateFilesMax,
+            @Nullable DataSize snapshotBytesPerSecond) {}
 
     /**
      * The options of each replica.

@@ -11,6 +11,8 @@ import io.consenso.TypedGroup;
 import io.consenso.TypedStateMachine;
 import io.consenso.client.Client;
 import io.consenso.forwarding.ForwardingState;
+import io.consenso.partitions.PartitionClient;
+import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import java.util.List;
@@ -42,6 +44,8 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     /** The bean that owns all replicas or clients. */
     static final String GROUPS = "consensoGroups";
 
+    static final String PARTITION_NAMES = "consenso.client.partition-names";
+
     private static final Logger LOG = ForeignText.logger(GroupBeans.class);
     private static final int NAME_LENGTH_MAX = 128;
 
@@ -55,6 +59,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     private final Mode mode;
     private final Map<String, String> machines = new TreeMap<>();
     private final Map<String, String> schemas = new TreeMap<>();
+    private final Map<String, String> factories = new TreeMap<>();
     private final Map<String, Start> starts = new ConcurrentHashMap<>();
 
     private record Start(Thread thread, CompletableFuture<GroupCalls> handle) {}
@@ -74,10 +79,27 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         return machines.keySet();
     }
 
+    /** Returns the partitions that have a factory. */
+    Set<String> partitionNames() {
+        return factories.keySet();
+    }
+
+    boolean isOfPartitions(String group) {
+        return PartitionSets.ownerOf(group).filter(factories::containsKey).isPresent();
+    }
+
     /** Returns false for a group that an auto-configuration adds. Only a qualifier selects its handles. */
     boolean isOfApplication(String group) {
-        String bean = machines.containsKey(group) ? machineBean(group) : Objects.requireNonNull(schemas.get(group));
-        return definition(bean).map(RootBeanDefinition::isDefaultCandidate).orElse(true);
+        return declaringBean(group)
+                .flatMap(this::definition)
+                .map(RootBeanDefinition::isDefaultCandidate)
+                .orElse(true);
+    }
+
+    private Optional<String> declaringBean(String group) {
+        return Stream.of(machines, schemas, factories)
+                .flatMap(found -> Stream.ofNullable(found.get(group)))
+                .findFirst();
     }
 
     /** Returns the property that names this group, if it is one of the starter. */
@@ -93,6 +115,12 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         for (String bean : beans.getBeanNamesForType(Schema.class, true, false)) {
             declaredName(bean).ifPresent(group -> add(schemas, group, bean));
         }
+        for (String bean : beans.getBeanNamesForType(Partitions.StateMachineFactory.class, true, false)) {
+            add(factories, declaredName(bean).orElse(bean), bean);
+        }
+        Stream.concat(factories.keySet().stream(), partitionNamesOfClient())
+                .distinct()
+                .forEach(this::definePartitions);
         Stream.concat(machines.keySet().stream(), schemas.keySet().stream())
                 .distinct()
                 .forEach(this::defineHandles);
@@ -151,6 +179,33 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                         ? ""
                         : " If the group of the starter has never run under this name, you can rename it instead: set "
                                 + property + " on all members and clients.");
+    }
+
+    private Stream<String> partitionNamesOfClient() {
+        return PropertyText.find(environment, PARTITION_NAMES).filter(any -> mode == Mode.CLIENT).stream()
+                .flatMap(List::stream)
+                .map(String::strip)
+                .filter(name -> !name.isEmpty());
+    }
+
+    private void definePartitions(String name) {
+        String factory = factories.get(name);
+        StartFailure.checking(
+                factory == null ? PARTITION_NAMES : "the name or @ReplicatedGroup of the bean '" + factory + "'",
+                () -> Partitions.builder(name));
+        Stream.concat(machines.keySet().stream(), schemas.keySet().stream())
+                .filter(group -> PartitionSets.ownerOf(group).orElse(group).equals(name))
+                .findFirst()
+                .ifPresent(group -> {
+                    throw new StartFailure(
+                            "The bean '" + declaringBean(group).orElseThrow() + "' belongs to the group '" + group
+                                    + "', but the partitions '" + name + "' need that name.",
+                            "Rename one of them. The state machine of partitions is no bean, and their Schema needs no"
+                                    + " @ReplicatedGroup.");
+                });
+        String handle = "consenso." + name + ".partitions";
+        ResolvableType type = ResolvableType.forClass(mode == Mode.CLIENT ? PartitionClient.class : Partitions.class);
+        register(handle, name, owned(type, () -> groupsFor(handle).startPartitions(name)));
     }
 
     private void defineHandles(String group) {
@@ -325,7 +380,24 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         return instance(bean);
     }
 
+    Partitions.StateMachineFactory factory(String name) {
+        return (Partitions.StateMachineFactory) created(Objects.requireNonNull(factories.get(name)));
+    }
+
+    /** Returns whether the object is the state machine of a group. Never waits for the creation of a bean. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean isMachine(Object candidate) {
+        return machines.values().stream()
+                .filter(beans::containsSingleton)
+                .flatMap(bean -> Stream.ofNullable(beans.getSingleton(bean)))
+                .anyMatch(machine -> withoutProxy(machine) == withoutProxy(candidate));
+    }
+
     private ReplicatedState instance(String bean) {
+        return (ReplicatedState) withoutProxy(created(bean));
+    }
+
+    private Object created(String bean) {
         Object machine;
         try {
             // Waits if another thread creates the bean.
@@ -337,7 +409,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
             throw needsItsReplica(bean);
         }
         beans.registerDependentBean(bean, GROUPS);
-        return (ReplicatedState) withoutProxy(machine);
+        return machine;
     }
 
     /** A proxy has none of the fields, and its final methods do not reach the target. */
@@ -346,7 +418,12 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         return target == null ? bean : withoutProxy(target);
     }
 
-    private static StartFailure needsItsReplica(String bean) {
+    private StartFailure needsItsReplica(String bean) {
+        if (factories.containsValue(bean)) {
+            return new StartFailure(
+                    "The factory '" + bean + "' needs its own partitions to be created, but they need the factory.",
+                    "Inject a @Lazy PartitionCalls or an ObjectProvider, and use it only after the start.");
+        }
         return new StartFailure(
                 "The state machine '" + bean
                         + "' needs its own replica to be created, but the replica needs the state machine.",

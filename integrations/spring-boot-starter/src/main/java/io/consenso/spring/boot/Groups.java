@@ -4,6 +4,7 @@ package io.consenso.spring.boot;
 
 import io.consenso.GroupCalls;
 import io.consenso.Health;
+import io.consenso.partitions.PartitionCalls;
 import io.consenso.runtime.Node;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,9 @@ abstract class Groups implements AutoCloseable {
 
     /** Starts the replica or the client of a group, once. Does not wait for other processes. */
     abstract GroupCalls start(String group);
+
+    /** Does the same for partitions. */
+    abstract PartitionCalls startPartitions(String name);
 
     /** Called when all beans exist. */
     void started() {}

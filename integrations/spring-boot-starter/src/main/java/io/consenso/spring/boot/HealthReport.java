@@ -5,8 +5,10 @@ package io.consenso.spring.boot;
 import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.Status;
+import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,28 +22,32 @@ import java.util.stream.Stream;
  * @param status the code of one of Actuator's statuses
  */
 record HealthReport(String status, Map<String, Object> details) {
-    /** Returns the health of a node. The exempt groups need not be ready. */
-    static Health probe(Node node, Predicate<Replica> isExempt) {
-        Optional<String> problem = Optional.empty();
-        for (Replica replica : node.groups().values()) {
-            Health health = replica.health();
-            Optional<String> named = health.problem().map(text -> replica.group() + ": " + text);
-            if (!health.isLive()) {
-                return new Health(false, named);
-            } else if (!isExempt.test(replica) && problem.isEmpty()) {
-                problem = named;
-            }
-        }
-        return new Health(true, problem);
+    /** Returns the health of a node. The exempt groups and partitions need not be ready. */
+    static Health probe(Node node, PartitionSets sets, Predicate<Replica> isExempt, Predicate<Partitions> areExempt) {
+        Stream<Health> ofGroups = sets.otherReplicas(node).stream()
+                .map(replica -> named(replica.group(), replica.health(), isExempt.test(replica)));
+        return Stream.concat(ofGroups, sets.healths(areExempt))
+                .filter(health -> !health.isReady())
+                .min(Comparator.comparing(Health::isLive))
+                .orElseGet(() -> new Health(true, Optional.empty()));
+    }
+
+    static Health named(String name, Health health, boolean isExempt) {
+        return new Health(
+                health.isLive(),
+                health.problem().filter(any -> !isExempt || !health.isLive()).map(text -> name + ": " + text));
     }
 
     /** The problem of a user of the groups changes no status, because the replicas still answer. */
-    static HealthReport of(String mode, Node node, Health health, Stream<Health> users) {
+    static HealthReport of(String mode, Node node, PartitionSets sets, Health health, Stream<Health> users) {
         Map<String, Object> groups = new TreeMap<>();
-        node.groups().forEach((name, replica) -> groups.put(name, details(replica)));
+        sets.otherReplicas(node).forEach(replica -> groups.put(replica.group(), details(replica)));
         String status = !health.isLive() ? "DOWN" : health.isReady() ? "UP" : "OUT_OF_SERVICE";
         Map<String, Object> details =
                 new TreeMap<>(Map.of("mode", mode, "id", node.self().value(), "groups", groups));
+        if (!sets.all().isEmpty()) {
+            details.put("partitions", sets.details());
+        }
         users.flatMap(user -> user.problem().stream())
                 .findFirst()
                 .ifPresent(problem -> details.put("problem", problem));

@@ -28,21 +28,32 @@ final class IgnoredSettings {
     private static final Pattern NO_OPTION =
             Pattern.compile("(?:^|,)((?:-D|\\p{Pd}*)(consenso\\.[a-z0-9.-]+))=([^,]*)");
 
+    /** An application without partitions may have variables of its own that resemble these. */
+    private static final Set<String> OF_PARTITIONS = Set.of(
+            "consenso.partitions",
+            "consenso.copies",
+            "consenso.zone",
+            "consenso.move-from-silent-node-after",
+            "consenso.drain-timeout");
+
     private final ConfigurableEnvironment environment;
     private final Mode mode;
     private final boolean isInMemoryByChoice;
+    private final boolean hasPartitions;
     private final List<Setting> settings;
     private final Set<String> faults = new TreeSet<>();
 
-    private IgnoredSettings(ConfigurableEnvironment environment, List<Setting> settings, Mode mode) {
+    private IgnoredSettings(
+            ConfigurableEnvironment environment, List<Setting> settings, Mode mode, boolean hasPartitions) {
+        this.hasPartitions = hasPartitions;
         this.environment = environment;
         this.mode = mode;
         isInMemoryByChoice = mode.isInMemoryByChoice(environment);
         this.settings = settings;
     }
 
-    static void check(ConfigurableEnvironment environment, List<Setting> settings, Mode mode) {
-        new IgnoredSettings(environment, settings, mode).check();
+    static void check(ConfigurableEnvironment environment, List<Setting> settings, Mode mode, boolean hasPartitions) {
+        new IgnoredSettings(environment, settings, mode, hasPartitions).check();
     }
 
     private void check() {
@@ -58,6 +69,22 @@ final class IgnoredSettings {
                                     ? " For one replica in memory, set consenso.local=true."
                                     : ""));
         }
+        if (!hasPartitions && mode != Mode.CLIENT && !isInMemoryByChoice) {
+            settings.stream()
+                    .filter(setting ->
+                            setting.boundKey().filter(OF_PARTITIONS::contains).isPresent())
+                    .filter(setting -> !setting.text().isEmpty() && !isInPlaceholder(setting))
+                    .forEach(IgnoredSettings::reportWithoutPartitions);
+        }
+    }
+
+    /** Otherwise the whole state would be stored as one group, which cannot be divided later. */
+    private static void reportWithoutPartitions(Setting setting) {
+        String problem = setting + " has no effect, because no bean is a Partitions.StateMachineFactory.";
+        if (!setting.isShared() && setting.boundKey().equals(Optional.of("consenso.partitions"))) {
+            throw new StartFailure(problem, "Declare such a bean in place of the state machine, or remove the key.");
+        }
+        LOG.warn(problem);
     }
 
     private void check(Setting setting, Resemblance resemblance) {
@@ -77,6 +104,9 @@ final class IgnoredSettings {
     }
 
     private boolean isRefused(Resemblance resemblance) {
+        if (!hasPartitions && OF_PARTITIONS.containsAll(resemblance.keys())) {
+            return false;
+        }
         return switch (resemblance.kind()) {
             case MISSPELT -> true;
             case MISPLACED, SWITCH ->

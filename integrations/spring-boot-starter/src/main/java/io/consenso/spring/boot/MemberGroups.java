@@ -12,6 +12,7 @@ import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.engine.EngineFactory;
 import io.consenso.kubernetes.StatefulSetMembers;
+import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
@@ -19,6 +20,8 @@ import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
+import io.consenso.spring.boot.internal.shutdown.Shutdown;
+import io.consenso.spring.boot.internal.shutdown.WatchedMembers;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.UnusableStorageException;
@@ -28,6 +31,8 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
 
@@ -49,6 +55,8 @@ final class MemberGroups extends Groups {
     private final EngineFactory<?> engine;
     private final ReplicaOptions options;
     private final AutopilotOptions steering;
+    private final PartitionSets sets;
+    private final WatchedMembers holders;
     private final Path data;
     private final long storageId;
     private final Node node;
@@ -56,6 +64,9 @@ final class MemberGroups extends Groups {
 
     /** Without the autopilot: the groups that were not formed when they started, and have not been ready since. */
     private final Set<String> forming = ConcurrentHashMap.newKeySet();
+
+    /** The partitions that this version of the application adds to a member with data, until they have been ready. */
+    private final Set<String> addedPartitions = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private volatile boolean hadFormedGroup;
@@ -77,6 +88,9 @@ final class MemberGroups extends Groups {
                         properties.replica().preferredLeaders()))
                 .build();
         steering = StartFailure.checking("consenso.autopilot", properties.autopilot()::options);
+        sets = new PartitionSets(settings, engine);
+        holders = new WatchedMembers(peers.all(), peers.self());
+        requireRoomForPartitions();
         data = StartFailure.checking(
                 "consenso.data",
                 () -> PathText.parse(Objects.requireNonNull(properties.data()).strip()));
@@ -108,9 +122,28 @@ final class MemberGroups extends Groups {
         return peers.requireMembers(property, PropertyText.ids(property, ids));
     }
 
+    private void requireRoomForPartitions() {
+        if (settings.beans().partitionNames().isEmpty()) {
+            return;
+        }
+        int copies = settings.properties().copies();
+        if (!witnesses.isEmpty()) {
+            throw new StartFailure(
+                    "consenso.witnesses is set, but partitions have no witnesses: each member would hold full copies.",
+                    "Use only members that can hold data.");
+        } else if (peers.wanted().isEmpty() && peers.addresses().size() < copies) {
+            throw new StartFailure(
+                    "consenso.copies is " + copies + ", but consenso.members has only "
+                            + peers.addresses().keySet() + ".",
+                    "List more members, or lower consenso.copies.");
+        }
+    }
+
     private Node open(Storage storage, NettyOptions network, NodeOptions limits) {
         try {
-            requireNoRenaming(((RocksStorage) storage).groups());
+            List<String> stored = ((RocksStorage) storage).groups();
+            requireNoRenaming(stored);
+            noteAddedPartitions(stored);
             return Node.start(NettyTransport.bind(network), self -> storage, limits);
         } catch (BindException e) {
             throw closing(
@@ -157,16 +190,22 @@ final class MemberGroups extends Groups {
     /** A group without a bean is no error by itself, because a rollback to an earlier version leaves one. */
     private void requireNoRenaming(List<String> stored) {
         GroupBeans beans = settings.beans();
+        List<String> retired = settings.properties().retiredGroups();
         List<String> unused = stored.stream()
-                .filter(group -> !beans.names().contains(group)
-                        && !settings.properties().retiredGroups().contains(group))
+                .filter(group ->
+                        !beans.names().contains(group) && !beans.isOfPartitions(group) && !retired.contains(group))
+                .map(group -> PartitionSets.ownerOf(group).orElse(group))
+                .filter(name -> !retired.contains(name))
+                .distinct()
                 .toList();
-        List<String> added = beans.names().stream()
-                .filter(group -> beans.isOfApplication(group) && !stored.contains(group))
+        List<String> added = Stream.concat(
+                        beans.names().stream().filter(group -> !stored.contains(group)),
+                        beans.partitionNames().stream()
+                                .filter(name -> groupsOf(name, stored).findAny().isEmpty()))
+                .filter(beans::isOfApplication)
                 .toList();
         Optional<String> moved = beans.names().stream()
-                .filter(group -> !stored.contains(group)
-                        || settings.properties().retiredGroups().contains(group))
+                .filter(group -> !stored.contains(group) || retired.contains(group))
                 .flatMap(group -> beans.renamingProperty(group).stream())
                 .findFirst();
         if (!unused.isEmpty() && moved.isPresent()) {
@@ -176,6 +215,11 @@ final class MemberGroups extends Groups {
                     "Leave " + moved.get()
                             + " as it was. If the old groups are given up, stop all processes that use them,"
                             + " and set consenso.retired-groups=" + String.join(",", unused) + ".");
+        } else if (!Collections.disjoint(unused, added)) {
+            throw new StartFailure(
+                    data + " has the data of " + unused + ", but " + added
+                            + " would begin empty, because a group cannot become partitions, nor the reverse.",
+                    "Keep the former bean, add the new one under another name, and copy the state with commands.");
         } else if (!unused.isEmpty() && !added.isEmpty()) {
             throw new StartFailure(
                     data + " has the data of the groups " + unused + ", which have no state machine. The groups "
@@ -188,6 +232,34 @@ final class MemberGroups extends Groups {
                     "{} has the data of the groups {}, which have no state machine. If they are given up, list them in consenso.retired-groups",
                     data,
                     unused);
+        }
+    }
+
+    private static Stream<String> groupsOf(String partitions, List<String> stored) {
+        return stored.stream().filter(group -> PartitionSets.ownerOf(group).equals(Optional.of(partitions)));
+    }
+
+    /** A member stores a copy only when all members run the partitions. Before that, it stores at most a record. */
+    private void noteAddedPartitions(List<String> stored) {
+        GroupBeans beans = settings.beans();
+        List<String> withCopies = beans.partitionNames().stream()
+                .filter(name -> groupsOf(name, stored).anyMatch(group -> !group.equals(name + ".node")))
+                .toList();
+        if (!withCopies.isEmpty() || !Collections.disjoint(stored, beans.names())) {
+            addedPartitions.addAll(beans.partitionNames());
+            withCopies.forEach(addedPartitions::remove);
+        }
+    }
+
+    @Override
+    public Partitions startPartitions(String name) {
+        try {
+            return sets.start(name, node, holders, partitions -> partitions.autopilot(steering(name)), any -> {});
+        } catch (IOException | RuntimeException e) {
+            throw failure(
+                    "partitions '" + name + "'",
+                    e,
+                    "consenso.partitions and consenso.engine must stay as they were when " + data + " was created.");
         }
     }
 
@@ -205,19 +277,23 @@ final class MemberGroups extends Groups {
                 forming.add(group);
             }
             return replica;
-        } catch (IOException | IllegalArgumentException e) {
-            throw failure(group, e);
-        } catch (RuntimeException e) {
-            throw ForeignText.explanation(e).isPresent() ? failure(group, e) : e;
+        } catch (IOException | RuntimeException e) {
+            throw failure(
+                    "group '" + group + "'",
+                    e,
+                    "consenso.engine, consenso.witnesses and the ids in consenso.members must stay as they were when "
+                            + data
+                            + " was created. To change the members or to begin from a backup, use consenso.autopilot.members.");
         }
     }
 
-    private StartFailure failure(String group, Exception cause) {
-        String cannotStart = "The group '" + group + "' cannot start: ";
+    /** Returns an unexpected exception as it is. */
+    private RuntimeException failure(String subject, Exception cause, String rulesOfProperties) {
+        String cannotStart = "The " + subject + " cannot start: ";
         Optional<String> ofStateMachine = ForeignText.explanation(cause);
         if (ofStateMachine.isPresent()) {
             // The report of Boot has no stack trace.
-            LOG.error("The state machine of the group '{}' cannot load its state", group, cause);
+            LOG.error("The state machine of the {} cannot load its state", subject, cause);
             return new StartFailure(
                     cannotStart + "its state machine has thrown " + ForeignText.line(cause.toString())
                             + ". The stack trace is in the log above.",
@@ -229,13 +305,11 @@ final class MemberGroups extends Groups {
                     "Check " + data
                             + " and its disk. The command 'consenso verify' examines the data of a stopped member.",
                     cause);
+        } else if (cause instanceof RuntimeException unexpected && !(cause instanceof IllegalArgumentException)) {
+            return unexpected;
         }
         return new StartFailure(
-                cannotStart + ForeignText.reason(cause) + ".",
-                "Correct the properties. consenso.engine, consenso.witnesses and the ids in consenso.members must stay as they were when "
-                        + data
-                        + " was created. To change the members or to begin from a backup, use consenso.autopilot.members.",
-                cause);
+                cannotStart + ForeignText.reason(cause) + ".", "Correct the properties. " + rulesOfProperties, cause);
     }
 
     @SuppressWarnings("deprecation") // for consenso.replace-lost-storage
@@ -256,11 +330,14 @@ final class MemberGroups extends Groups {
         if (peers.wanted().isEmpty()) {
             return replica.start();
         }
-        boolean mayFound = steering.mayFound()
-                || settings.properties().autopilot().newGroups().contains(group);
-        Autopilot autopilot = Autopilot.start(replica, peers.wanted().get(), steering.withMayFound(mayFound));
+        Autopilot autopilot = Autopilot.start(replica, peers.wanted().get(), steering(group));
         autopilots.add(autopilot);
         return autopilot.replica();
+    }
+
+    private AutopilotOptions steering(String name) {
+        return steering.withMayFound(steering.mayFound()
+                || settings.properties().autopilot().newGroups().contains(name));
     }
 
     /** The threads of the library are daemons, so a member without a web server would end right after its start. */
@@ -282,11 +359,24 @@ final class MemberGroups extends Groups {
      */
     @Override
     public Health probe() {
+        boolean hasFoundedPartitions = sets.healths(any -> false).anyMatch(Health::isReady);
         if (peers.wanted().isEmpty()) {
-            return HealthReport.probe(node, replica -> hadFormedGroup && isForming(replica));
+            return HealthReport.probe(
+                    node,
+                    sets,
+                    replica -> (hadFormedGroup || hasFoundedPartitions) && isForming(replica),
+                    this::areAdded);
         }
-        boolean allAreNew = node.groups().values().stream().allMatch(Replica::awaitsFounding);
-        return HealthReport.probe(node, replica -> !allAreNew && replica.awaitsFounding());
+        boolean allAreNew =
+                !hasFoundedPartitions && sets.otherReplicas(node).stream().allMatch(Replica::awaitsFounding);
+        return HealthReport.probe(node, sets, replica -> !allAreNew && replica.awaitsFounding(), this::areAdded);
+    }
+
+    private boolean areAdded(Partitions partitions) {
+        if (addedPartitions.contains(partitions.name()) && partitions.health().isReady()) {
+            addedPartitions.remove(partitions.name());
+        }
+        return addedPartitions.contains(partitions.name());
     }
 
     private boolean isForming(Replica replica) {
@@ -298,7 +388,7 @@ final class MemberGroups extends Groups {
 
     @Override
     public HealthReport report() {
-        return HealthReport.of("member", node, probe(), healthOfUsers());
+        return HealthReport.of("member", node, sets, probe(), healthOfUsers());
     }
 
     @Override
@@ -307,10 +397,13 @@ final class MemberGroups extends Groups {
             return;
         }
         Duration leaving = autopilots.isEmpty() ? Duration.ZERO : steering.leaveTimeout();
+        List<AutoCloseable> parts = new ArrayList<>(autopilots);
+        parts.addAll(sets.all());
         Shutdown.close(
-                autopilots,
+                parts,
                 this::closeNode,
-                leftOf(leaving.plus(settings.properties().shutdownTimeout())));
+                leftOf(leaving.plus(settings.properties().shutdownTimeout())),
+                () -> holders.isUnwanted() ? settings.properties().drainTimeout() : Duration.ZERO);
     }
 
     private void closeNode() throws IOException {

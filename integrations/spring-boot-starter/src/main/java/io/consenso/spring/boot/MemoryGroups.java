@@ -8,6 +8,8 @@ import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.Role;
 import io.consenso.Status;
+import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
@@ -15,11 +17,13 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Host;
 import io.consenso.spring.boot.internal.memory.MemoryNetwork;
 import io.consenso.spring.boot.internal.memory.MemoryStorage;
+import io.consenso.spring.boot.internal.shutdown.Shutdown;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +36,12 @@ import org.slf4j.Logger;
 final class MemoryGroups extends Groups {
     private static final Logger LOG = ForeignText.logger(MemoryGroups.class);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
+    private static final AutopilotOptions STEERING = AutopilotOptions.defaults().withInterval(Duration.ofMillis(25));
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final ReplicaSettings settings;
     private final ReplicaOptions options;
+    private final PartitionSets sets;
     private final MemoryNetwork network;
     private final List<Node> nodes = new ArrayList<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -43,6 +49,7 @@ final class MemoryGroups extends Groups {
     MemoryGroups(List<PeerId> members, ReplicaSettings settings) {
         this.settings = settings;
         options = settings.options();
+        sets = new PartitionSets(settings, settings.engine(ELECTION_TIMEOUT));
         NodeOptions limits = settings.node();
         network = new MemoryNetwork(members);
         try {
@@ -82,11 +89,31 @@ final class MemoryGroups extends Groups {
         }
     }
 
+    /** Only the application holds partitions, so they never move, and its named consumers always run. */
+    @Override
+    public Partitions startPartitions(String name) {
+        Map<PeerId, String> alone = Map.of(node().self(), node().transport().address());
+        try {
+            return sets.start(
+                    name,
+                    node(),
+                    () -> alone,
+                    any -> {},
+                    partitions -> partitions.copies(1).autopilot(STEERING));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StartFailure(
+                    "The partitions '" + name + "' cannot start: " + e.getMessage() + ".",
+                    "Correct their settings.",
+                    e);
+        }
+    }
+
     @Override
     public void started() {
-        await(
-                "the groups are not ready",
-                () -> Optional.of(probe()).filter(health -> health.isReady() || !health.isLive()));
+        await("the groups are not ready", () -> {
+            sets.requireWorkingFactories();
+            return Optional.of(probe()).filter(health -> health.isReady() || !health.isLive());
+        });
     }
 
     List<Replica> otherReplicas(String group) {
@@ -98,7 +125,11 @@ final class MemoryGroups extends Groups {
 
     synchronized PeerId disconnectLeader(String group) {
         Replica own = node().groups().get(group);
-        if (own == null) {
+        if (settings.beans().partitionNames().contains(group)
+                || settings.beans().isOfPartitions(group)) {
+            throw new IllegalArgumentException(
+                    "partitions have only one copy in memory, so '" + group + "' cannot lose its leader");
+        } else if (own == null) {
             throw new IllegalArgumentException(
                     "there is no group '" + group + "', only " + node().groups().keySet());
         }
@@ -149,18 +180,23 @@ final class MemoryGroups extends Groups {
 
     @Override
     public Health probe() {
-        return HealthReport.probe(node(), replica -> false);
+        return HealthReport.probe(node(), sets, replica -> false, partitions -> false);
     }
 
     @Override
     public HealthReport report() {
-        return HealthReport.of("local", node(), probe(), healthOfUsers());
+        return HealthReport.of("local", node(), sets, probe(), healthOfUsers());
     }
 
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            Shutdown.close(nodes, network, leftOf(settings.properties().shutdownTimeout()));
+            List<AutoCloseable> parts = new ArrayList<>(nodes.subList(1, nodes.size()));
+            parts.add(() -> {
+                sets.all().forEach(Partitions::close);
+                node().close();
+            });
+            Shutdown.close(parts, network, leftOf(settings.properties().shutdownTimeout()));
         }
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -134,6 +135,16 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
             }
         }
         return ids;
+    }
+
+    /** Returns the source of the autopilot, or the fixed members. */
+    WantedMembers all() {
+        return wanted.orElseGet(() -> {
+            Map<PeerId, String> fixed = addresses.entrySet().stream()
+                    .collect(
+                            Collectors.toUnmodifiableMap(Map.Entry::getKey, peer -> Addresses.format(peer.getValue())));
+            return () -> fixed;
+        });
     }
 
     NettyOptions.Builder network() {

@@ -34,10 +34,15 @@ final class PropertyValues extends AbstractBindHandler {
             "consenso.election-timeout", 50L,
             "consenso.autopilot.interval", 10L,
             "consenso.session-ttl", 1_000L,
+            "consenso.drain-timeout", 10_000L,
+            "consenso.move-from-silent-node-after", 10_000L,
             "consenso.replica.snapshot-interval", 1_000L);
 
-    private static final Set<String> LISTS_OF_NAMES =
-            Set.of("consenso.retired-groups", "consenso.autopilot.new-groups", "consenso.leader.roles");
+    private static final Set<String> LISTS_OF_NAMES = Set.of(
+            "consenso.retired-groups",
+            "consenso.autopilot.new-groups",
+            "consenso.leader.roles",
+            GroupBeans.PARTITION_NAMES);
 
     private final Map<Class<?>, BiFunction<String, String, Object>> parsers;
 

@@ -7,15 +7,19 @@ import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.partitions.PartitionClient;
 import io.consenso.runtime.Node;
 import io.consenso.spi.Host;
 import io.consenso.spi.Transport;
+import io.consenso.spring.boot.internal.shutdown.Shutdown;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -23,6 +27,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +48,7 @@ final class RemoteGroups extends Groups {
     private final Duration shutdownTimeout;
     private final Transport transport;
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
+    private final Map<String, PartitionClient> partitions = new ConcurrentHashMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** The last question for the groups of the members. The transport allows one at a time. Guarded by this. */
@@ -81,6 +88,14 @@ final class RemoteGroups extends Groups {
     }
 
     @Override
+    public PartitionClient startPartitions(String name) {
+        return partitions.computeIfAbsent(name, first -> {
+            PartitionClient client = PartitionClient.open(transport, name, options);
+            return followsNewHistories ? client.followNewHistories() : client;
+        });
+    }
+
+    @Override
     public void started() {
         var unused = problem()
                 .thenAccept(problem -> problem.filter(text -> !isClosed.get()).ifPresent(LOG::warn));
@@ -90,20 +105,37 @@ final class RemoteGroups extends Groups {
         if (listing.isDone()) {
             listing = Client.groups(transport, LISTING);
         }
-        return listing.handle((served, failure) -> failure == null
-                ? missingFrom(served)
-                : Optional.of(
+        return listing.thenCompose(this::missingFrom)
+                .exceptionally(failure -> Optional.of(
                         "No member at " + addresses + " answers this client. Members need consenso.serves-clients=true,"
-                                + " and the same consenso.cluster and TLS. Cause: " + failure.getMessage()));
+                                + " and the same consenso.cluster and TLS. Cause: "
+                                + Objects.requireNonNullElse(failure.getCause(), failure)
+                                        .getMessage()));
     }
 
-    private Optional<String> missingFrom(Set<String> served) {
-        Set<String> missing = new TreeSet<>(clients.keySet());
-        missing.removeAll(served);
-        return missing.isEmpty()
-                ? Optional.empty()
-                : Optional.of(ForeignText.line(
-                        "The members at " + addresses + " serve the groups " + served + ", but not " + missing));
+    private CompletableFuture<Optional<String>> missingFrom(Set<String> groups) {
+        Set<String> missing = new ConcurrentSkipListSet<>(clients.keySet());
+        missing.removeAll(groups);
+        Set<String> served = groups.stream()
+                .map(group -> clients.containsKey(group)
+                        ? group
+                        : PartitionSets.ownerOf(group).orElse(group))
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<CompletableFuture<?>> questions = new ArrayList<>();
+        partitions.forEach((name, client) -> {
+            // The member that has answered may hold no copy.
+            if (groups.stream().noneMatch(group -> PartitionSets.ownerOf(group).equals(Optional.of(name)))) {
+                missing.add(name);
+                questions.add(client.placement().thenRun(() -> missing.remove(name)));
+            }
+        });
+        return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
+                .orTimeout(LISTING.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                .handle((all, failure) -> missing.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(ForeignText.line(
+                                "The members at " + addresses + " serve the groups " + served + ", but not " + missing
+                                        + (served.isEmpty() ? ". They need consenso.serves-clients=true" : ""))));
     }
 
     @Override
@@ -122,7 +154,11 @@ final class RemoteGroups extends Groups {
     }
 
     private Stream<Health> healths() {
-        return Stream.concat(clients.values().stream().map(Client::health), healthOfUsers());
+        return Stream.of(
+                        clients.values().stream().map(Client::health),
+                        partitions.values().stream().map(PartitionClient::health),
+                        healthOfUsers())
+                .flatMap(some -> some);
     }
 
     /** An idle client learns of a new history only from a request. */
@@ -142,6 +178,9 @@ final class RemoteGroups extends Groups {
     public HealthReport report() {
         Map<String, Object> details = new TreeMap<>(
                 Map.of("mode", "client", "addresses", addresses, "groups", new TreeSet<>(clients.keySet())));
+        if (!partitions.isEmpty()) {
+            details.put("partitions", new TreeSet<>(partitions.keySet()));
+        }
         CompletableFuture<Optional<String>> ofMembers = problem();
         askMembers();
         Optional<String> problem = probe().problem()
@@ -154,7 +193,9 @@ final class RemoteGroups extends Groups {
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            Shutdown.close(List.copyOf(clients.values()), transport, leftOf(shutdownTimeout));
+            List<AutoCloseable> parts = new ArrayList<>(clients.values());
+            parts.addAll(partitions.values());
+            Shutdown.close(parts, transport, leftOf(shutdownTimeout));
         }
     }
 }

@@ -16,13 +16,20 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.unit.DataSize;
 
 /** Applies the properties and the customizers to nodes and replicas, whether they run on a disk or in memory. */
-record ReplicaSettings(ConsensoProperties properties, GroupBeans beans, ObjectProvider<ReplicaCustomizer> customizers) {
+record ReplicaSettings(
+        ConsensoProperties properties,
+        GroupBeans beans,
+        ObjectProvider<ReplicaCustomizer> customizers,
+        ObjectProvider<PartitionsCustomizer> partitionCustomizers) {
     NodeOptions node() {
         NodeOptions.Builder options = NodeOptions.builder();
         Optional.ofNullable(properties.node().memoryBytesMax())
                 .map(DataSize::toBytes)
                 .ifPresent(options::memoryBytesMax);
         Optional.ofNullable(properties.node().connectionsMax()).ifPresent(options::connectionsMax);
+        Optional.ofNullable(properties.node().snapshotBytesPerSecond())
+                .map(DataSize::toBytes)
+                .ifPresent(options::snapshotBytesPerSecond);
         return StartFailure.checking("consenso.node", options::build);
     }
 

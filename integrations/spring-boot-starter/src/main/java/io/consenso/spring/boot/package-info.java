@@ -24,7 +24,8 @@
  * app.consenso.members} or {@code CONSENSO_PEERS}. The property {@code consenso.local} overrides these rules.
  *
  * <p>A time without a unit is in milliseconds. It must be 0 or at least 100; for {@code election-timeout} 50, for
- * {@code autopilot.interval} 10, and for {@code session-ttl} and {@code replica.snapshot-interval} 1000. With
+ * {@code autopilot.interval} 10, for {@code session-ttl} and {@code replica.snapshot-interval} 1000, and for
+ * {@code drain-timeout} and {@code move-from-silent-node-after} 10000. With
  * {@code @InMemoryConsenso} or a replica that {@code local: true} allows, a shorter one only causes a warning.
  *
  * <p>You may have variables and prefixes of your own. They are accepted if a placeholder such as {@code

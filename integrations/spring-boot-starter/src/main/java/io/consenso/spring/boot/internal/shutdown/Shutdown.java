@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.spring.boot;
+package io.consenso.spring.boot.internal.shutdown;
 
 import io.consenso.ForeignText;
 import io.consenso.spi.Host;
@@ -9,20 +9,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /** Closes several parts at the same time, within a bound. */
-final class Shutdown {
+public final class Shutdown {
     private static final Logger LOG = ForeignText.logger(Shutdown.class);
 
     private Shutdown() {}
 
     /** Closes the parts, and then what they share. After the timeout, that continues in the background. */
-    static void close(List<? extends AutoCloseable> parts, AutoCloseable shared, Duration timeout) {
+    public static void close(List<? extends AutoCloseable> parts, AutoCloseable shared, Duration timeout) {
+        close(parts, shared, timeout, () -> Duration.ZERO);
+    }
+
+    /** Does the same, but asks for more time once, when the timeout is over. */
+    public static void close(
+            List<? extends AutoCloseable> parts, AutoCloseable shared, Duration timeout, Supplier<Duration> extension) {
         CompletableFuture<?> closed = CompletableFuture.allOf(
                         parts.stream().map(Shutdown::closeApart).toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> closeApart(shared));
         Host.system().awaitUninterruptibly(closed, TimeUnit.NANOSECONDS.convert(timeout));
+        Host.system().awaitUninterruptibly(closed, TimeUnit.NANOSECONDS.convert(extension.get()));
         if (!closed.isDone()) {
             LOG.warn(
                     "Consenso has not closed within consenso.shutdown-timeout. A state machine or a callback may hang");
