@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class ManyMachines implements Callable<Integer> {
-    private static final long TARGET_MEBIBYTES = 512;
+    static final long TARGET_MEBIBYTES = 512;
     private static final int ROWS_PER_COMMAND = 128;
     private static final int QUERIES_PER_ROUND = 16;
 
@@ -62,14 +63,11 @@ public final class ManyMachines implements Callable<Integer> {
     /** Returns 1 if the target is missed. */
     @Override
     public Integer call() throws Exception {
-        long heapBytes =
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getCommitted();
-        // Only then is the whole heap resident from the start, so that it can be subtracted.
-        if (!ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:+AlwaysPreTouch")
-                || heapBytes < Runtime.getRuntime().maxMemory()) {
-            System.err.println("many-machines: needs the JVM options -Xms256m -Xmx256m -XX:+AlwaysPreTouch");
+        OptionalLong heap = residentHeapBytes("many-machines");
+        if (heap.isEmpty()) {
             return CommandLine.ExitCode.USAGE;
         }
+        long heapBytes = heap.getAsLong();
         Path directory = Files.createTempDirectory(parent, "consenso-many-machines");
         PeerId self = PeerId.of("a");
         var address = new InetSocketAddress(
@@ -77,10 +75,10 @@ public final class ManyMachines implements Callable<Integer> {
         try (Node node = Node.start(NettyTransport.bind(self, Map.of(self, address)), RocksStorage.at(directory))) {
             List<Replica> replicas = start(node);
             long began = System.nanoTime();
-            fill(replicas.stream().map(replica -> replica.typed(Rows.SCHEMA)).toList());
+            fill(replicas.stream().map(replica -> replica.typed(Rows.SCHEMA)).toList(), mebibytes);
             double seconds = (System.nanoTime() - began) / 1e9;
             onAll(replicas, Replica::checkpoint);
-            long outside = (peakResidentBytes() - heapBytes) >> 20;
+            long outside = (peakResidentBytes(ProcessHandle.current()) - heapBytes) >> 20;
             System.out.printf(
                     Locale.ROOT,
                     "%d state machines with %d MiB each, written in %.1f s: at most %d MiB outside a heap of %d MiB"
@@ -98,6 +96,17 @@ public final class ManyMachines implements Callable<Integer> {
         }
     }
 
+    /** Returns the size of the heap if all of it is resident from the start, so that it can be subtracted. */
+    static OptionalLong residentHeapBytes(String command) {
+        long bytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getCommitted();
+        if (!ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:+AlwaysPreTouch")
+                || bytes < Runtime.getRuntime().maxMemory()) {
+            System.err.println(command + ": needs the JVM options -Xms256m -Xmx256m -XX:+AlwaysPreTouch");
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(bytes);
+    }
+
     private List<Replica> start(Node node) throws IOException {
         ReplicaOptions options =
                 ReplicaOptions.builder().requestTimeout(Duration.ofMinutes(2)).build();
@@ -113,7 +122,7 @@ public final class ManyMachines implements Callable<Integer> {
     }
 
     /** The queries fill the cache. */
-    private void fill(List<TypedGroup<Bytes, Long, Long, Bytes>> groups) {
+    static void fill(List<TypedGroup<Bytes, Long, Long, Bytes>> groups, int mebibytes) {
         for (long first = 0; first < ((long) mebibytes << 20) / Rows.ROW_BYTES; first += ROWS_PER_COMMAND) {
             Bytes command = Rows.generate(first, ROWS_PER_COMMAND);
             onAll(groups, group -> group.propose(command));
@@ -127,13 +136,13 @@ public final class ManyMachines implements Callable<Integer> {
         }
     }
 
-    private static <T> void onAll(List<T> all, Function<T, CompletableFuture<?>> request) {
+    static <T> void onAll(List<T> all, Function<T, CompletableFuture<?>> request) {
         CompletableFuture.allOf(all.stream().map(request).toArray(CompletableFuture<?>[]::new))
                 .join();
     }
 
-    private static long peakResidentBytes() throws IOException {
-        String line = Files.readAllLines(Path.of("/proc/self/status")).stream()
+    static long peakResidentBytes(ProcessHandle process) throws IOException {
+        String line = Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
                 .filter(one -> one.startsWith("VmHWM:"))
                 .findFirst()
                 .orElseThrow();
