@@ -11,6 +11,7 @@ import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.HostPort;
+import io.consenso.examples.Monitoring;
 import io.consenso.examples.Parts;
 import io.consenso.examples.kv.internal.cluster.ClusterBackend;
 import io.consenso.examples.kv.internal.cluster.ClusterBus;
@@ -21,6 +22,7 @@ import io.consenso.examples.kv.internal.server.RespServer;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.SnapshotRoom;
+import io.consenso.micrometer.PartitionMetrics;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaListener;
@@ -86,7 +88,8 @@ final class PartitionedStore {
 
     private void serve(Node node, ClientMemory clients, Parts parts) throws IOException {
         if (settings.http().isPresent()) {
-            parts.add(PartitionProbes.serve(node, partitions, settings.http().get()));
+            parts.add(Monitoring.serve(node, settings.http().get()))
+                    .follow(new PartitionMetrics(partitions, node.self()));
         }
         ClusterBackend backend = new ClusterBackend(
                 partitions::partition, bus::topology, copies, KvStore.ANSWER_BYTES_MAX, this::status);

@@ -3,7 +3,9 @@
 package io.consenso.spring.boot;
 
 import io.consenso.micrometer.NodeMetrics;
+import io.consenso.micrometer.PartitionMetrics;
 import io.consenso.micrometer.ReplicaMetrics;
+import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
@@ -53,9 +55,10 @@ final class ActuatorConfiguration {
     static final class Metrics {
         /** Boot binds the meters when all beans exist, so the node has all its groups. A remote client has no node. */
         @Bean
-        MeterBinder consensoMetrics(ObjectProvider<Node> nodes, GroupBeans beans) {
+        MeterBinder consensoMetrics(ObjectProvider<Node> nodes, ObjectProvider<Partitions> sets, GroupBeans beans) {
             return registry -> nodes.ifAvailable(node -> {
                 new NodeMetrics(node).bindTo(registry);
+                sets.forEach(partitions -> new PartitionMetrics(partitions, node.self()).bindTo(registry));
                 node.groups().values().stream()
                         .filter(replica -> !beans.isOfPartitions(replica.group()))
                         .forEach(replica -> new ReplicaMetrics(replica, replica.group(), node.self()).bindTo(registry));

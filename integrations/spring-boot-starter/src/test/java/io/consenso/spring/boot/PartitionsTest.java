@@ -184,6 +184,8 @@ class PartitionsTest {
         app.getBean("consensoMetrics", MeterBinder.class).bindTo(meters);
         assertThat(meters.get("consenso.voters").tag("group", "tally").gauge().value())
                 .isEqualTo(3);
+        assertThat(meters.get("consenso.ready").tag("group", "orders").gauge().value())
+                .isEqualTo(1);
         assertThatThrownBy(() -> app.getBean(InMemoryCluster.class).disconnectLeader("orders"))
                 .hasMessageContaining("only one copy in memory");
 
