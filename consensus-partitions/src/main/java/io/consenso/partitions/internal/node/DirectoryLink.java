@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Finds the leader of the directory, reports to it, and passes its assignments to the agent. Runs the {@link Controller} while
@@ -36,6 +37,8 @@ final class DirectoryLink {
 
     /** During a long search, only each such round asks all nodes. */
     private static final int BROADCAST_PERIOD = 4;
+
+    private static final int UNWANTED_MAX = 1_000;
 
     private final Settings settings;
     private final Channel channel;
@@ -49,6 +52,8 @@ final class DirectoryLink {
 
     /** The nodes that have got a report in this interval. */
     private final Set<PeerId> tried = new HashSet<>();
+
+    private final Set<PeerId> unwanted = new TreeSet<>();
 
     private Optional<Leading> leading = Optional.empty();
     private Optional<PeerId> leader = Optional.empty();
@@ -97,6 +102,11 @@ final class DirectoryLink {
 
     Optional<PeerId> leader() {
         return leader;
+    }
+
+    /** Returns the nodes outside the list that have greeted since the last reply of the directory. They may hold partitions. */
+    Set<PeerId> unwanted() {
+        return unwanted;
     }
 
     Optional<Controller> controller() {
@@ -190,6 +200,12 @@ final class DirectoryLink {
 
     void onHello(PeerId from, Hello hello) {
         bootstrap.onHello(from.value(), hello);
+        if (hello.getKnowsDirectory()
+                && !reader.get().members().containsKey(from.value())
+                && unwanted.size() < UNWANTED_MAX) {
+            unwanted.add(
+                    channel.connect(Channel.entry(from.value(), hello.getState().getAddress())));
+        }
         if (!hello.getAnswer()) {
             channel.send(
                     from,
@@ -247,6 +263,7 @@ final class DirectoryLink {
         last = reply.toBuilder().clearAssignment().build();
         missedReplies = 0;
         searches = 0;
+        unwanted.clear();
         refusal = line(reply.getRefusal());
         advice = refusal.or(() -> line(reply.getAdvice()));
         if (reply.hasAssignment()) {

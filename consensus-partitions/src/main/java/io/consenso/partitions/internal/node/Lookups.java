@@ -25,7 +25,9 @@ record Lookups(
         if (store.record().getFounded()) {
             answer.setLayout(store.record().getLayout());
         }
-        if (lookup.getWantsNodes()) {
+        // Another node may know the layout that this one lacks.
+        if (lookup.getWantsNodes() || (!lookup.hasPartition() && !answer.hasLayout())) {
+            link.unwanted().forEach(node -> answer.addNodes(channel.entry(node)));
             reader.get().members().forEach((node, address) -> answer.addNodes(Channel.entry(node, address)));
         }
         if (lookup.hasPartition()) {
