@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
+import io.consenso.Internal;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
@@ -17,7 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** A state machine whose calls take as long as its node says. They block the calling lane. */
-abstract class TimedMachine {
+@Internal
+public abstract class TimedMachine {
     private final SimulatedNode node;
     private final ReplicatedState machine;
     private final MachineResources resources;
@@ -33,7 +35,7 @@ abstract class TimedMachine {
      *
      * @param closes whether an {@link AutoCloseable} state machine is closed when the running process ends
      */
-    static ReplicatedState of(SimulatedNode node, boolean closes, ReplicatedState machine) {
+    public static ReplicatedState of(SimulatedNode node, boolean closes, ReplicatedState machine) {
         if (machine instanceof DecidingStateMachine deciding) {
             return new Deciding(node, closes, deciding);
         }

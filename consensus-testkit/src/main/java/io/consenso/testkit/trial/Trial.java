@@ -22,6 +22,8 @@ import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.history.Model;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trace.Trace;
+import io.consenso.testkit.trial.internal.partitions.PartitionPlan;
+import io.consenso.testkit.trial.internal.partitions.PartitionRun;
 import io.consenso.testkit.trial.internal.run.ClusterPlan;
 import io.consenso.testkit.trial.internal.run.EnginePlan;
 import io.consenso.testkit.trial.internal.run.FailedRun;
@@ -86,7 +88,9 @@ public final class Trial<S extends ReplicatedState> {
     private final Map<String, Consumer<S>> endings = new LinkedHashMap<>();
     private final Map<String, Consumer<S>> invariants = new LinkedHashMap<>();
     private Optional<UpgradePlan> upgrade = Optional.empty();
-    private List<Integer> replicas = List.of(3, 5);
+    private Optional<List<Integer>> replicas = Optional.empty();
+    private Optional<List<Integer>> partitions = Optional.empty();
+    private Optional<IntFunction<S>> machinesOfPartitions = Optional.empty();
     private List<Integer> groups = List.of(1);
     private boolean hasWitness;
     private boolean hasAutopilot;
@@ -123,6 +127,16 @@ public final class Trial<S extends ReplicatedState> {
      */
     public static <S extends ReplicatedState> Trial<S> of(EngineFactory<?> engine, Supplier<S> machine) {
         return ofVarying(engine, random -> machine);
+    }
+
+    /**
+     * Creates a trial {@linkplain #withPartitions with partitions}. The function returns a new state machine for the number of
+     * a partition.
+     */
+    public static <S extends ReplicatedState> Trial<S> ofPartitions(EngineFactory<?> engine, IntFunction<S> machine) {
+        Trial<S> trial = Trial.<S>of(engine, () -> machine.apply(0)).withPartitions();
+        trial.machinesOfPartitions = Optional.of(machine);
+        return trial;
     }
 
     /**
@@ -207,7 +221,7 @@ public final class Trial<S extends ReplicatedState> {
 
     /** Sets the possible numbers of replicas; each run draws one. Default: 3 or 5. */
     public Trial<S> replicas(Integer... sizes) {
-        replicas = List.of(sizes);
+        replicas = Optional.of(List.of(sizes));
         return this;
     }
 
@@ -245,6 +259,31 @@ public final class Trial<S extends ReplicatedState> {
      */
     public Trial<S> withAutopilot() {
         hasAutopilot = true;
+        return this;
+    }
+
+    /**
+     * Divides the state into {@link io.consenso.partitions.Partitions}, which move between the nodes. Each run draws one of these
+     * numbers of partitions, or without any 1 to 4. It also draws the nodes and their zones. {@link #replicas} sets the possible
+     * numbers of copies; the default is mostly 3, and else 1, 2 or 5.
+     *
+     * <p>A request goes to the partition of its key, or to any if the key is empty. The history of each partition is checked
+     * by itself, and so are the safety rules of partitions. After the faults, all must come to rest, balanced.
+     *
+     * <p>With {@link FaultKind#LEAVE}, the wanted members change. With {@link FaultKind#LOST_DISK}, disks are lost, and the
+     * directory is restored from old backups. The seed decides when, also if a schedule is given. If a partition loses its
+     * majority, it must wait. The engine must allow any number of voters.
+     *
+     * <p>A run throws {@link IllegalStateException} together with an upgrade, a witness, {@link #groups}, {@link #storage}, {@link
+     * #observe} or {@link #comparingWholeStates}.
+     *
+     * @throws IllegalArgumentException if a number is below 1
+     */
+    public Trial<S> withPartitions(Integer... counts) {
+        if (Stream.of(counts).anyMatch(count -> count < 1)) {
+            throw new IllegalArgumentException("a run needs at least one partition: " + List.of(counts));
+        }
+        partitions = Optional.of(counts.length == 0 ? List.of(1, 2, 2, 3, 4) : List.of(counts));
         return this;
     }
 
@@ -429,9 +468,28 @@ public final class Trial<S extends ReplicatedState> {
 
     /** Executes one run. Throws {@link FailedRun} if it fails. */
     TrialReport attempt(long seed, Optional<FaultSchedule> given, Trace trace) {
+        if (partitions.isPresent()) {
+            try (PartitionRun<S> run = new PartitionRun<>(plan(), divided(partitions.get()), seed, given, trace)) {
+                return run.go();
+            }
+        }
         try (Run<S> run = new Run<>(plan(), seed, given, trace)) {
             return run.go();
         }
+    }
+
+    private PartitionPlan<S> divided(List<Integer> counts) {
+        if (upgrade.isPresent()
+                || hasWitness
+                || !groups.equals(List.of(1))
+                || storage.isPresent()
+                || !observers.isEmpty()
+                || comparesWholeStates) {
+            throw new IllegalStateException(
+                    "a trial with partitions cannot have an upgrade, a witness, several groups, another"
+                            + " storage, observers or a comparison of whole states");
+        }
+        return new PartitionPlan<>(counts, replicas.orElse(List.of(1, 2, 3, 3, 3, 3, 3, 5)), machinesOfPartitions);
     }
 
     private TrialPlan<S> plan() {
@@ -447,7 +505,7 @@ public final class Trial<S extends ReplicatedState> {
                         model,
                         checksLinearizability),
                 upgrade,
-                new ClusterPlan(replicas, groups, hasWitness, hasAutopilot, storage, transport),
+                new ClusterPlan(replicas.orElse(List.of(3, 5)), groups, hasWitness, hasAutopilot, storage, transport),
                 clients,
                 workload,
                 faults,

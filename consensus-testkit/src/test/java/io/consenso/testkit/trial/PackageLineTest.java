@@ -10,7 +10,7 @@ class PackageLineTest extends PackageLineContract {
     PackageLineTest() {
         super(
                 "io.consenso.testkit.trial",
-                List.of("environment", "check", "driver", "load", "operator", "run"),
+                List.of("environment", "check", "driver", "load", "operator", "run", "partitions"),
                 Workload.class,
                 TrialReport.class);
     }

@@ -27,6 +27,18 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
         }
     }
 
+    /** Checks that those of these commands that were answered were applied in this order. */
+    public void requireInOrder(List<Long> commands) {
+        List<Integer> places = commands.stream()
+                .filter(id -> history.operations().get(id.intValue()).outcome() == Operation.Outcome.OK)
+                .filter(id -> agreement.timesApplied(id) > 0)
+                .map(agreement::placeOf)
+                .toList();
+        if (!places.equals(places.stream().sorted().toList())) {
+            throw new AssertionError("the operations " + commands + " of one caller are applied at " + places);
+        }
+    }
+
     /** Tries the order of the log first, which is nearly always an explanation, and then all others. */
     public void requireLinearizable(Model<?> model) {
         if (unexplained(model, place -> false).isPresent()) {

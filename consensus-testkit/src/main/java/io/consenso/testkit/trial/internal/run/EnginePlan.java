@@ -38,7 +38,7 @@ public record EnginePlan(
         observers = List.copyOf(observers);
     }
 
-    EngineFactory<?> create(EngineLimits limits) {
+    public EngineFactory<?> create(EngineLimits limits) {
         return maker.<EngineFactory<?>>map(make -> make.apply(limits)).orElse(standard);
     }
 

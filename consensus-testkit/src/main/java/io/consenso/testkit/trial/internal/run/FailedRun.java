@@ -10,7 +10,7 @@ public final class FailedRun extends AssertionError {
     public final transient FaultSchedule schedule;
     public final transient Throwable why;
 
-    FailedRun(FaultSchedule schedule, Throwable why) {
+    public FailedRun(FaultSchedule schedule, Throwable why) {
         super(why);
         this.schedule = schedule;
         this.why = why;

@@ -43,22 +43,23 @@ public record MachinePlan<S extends ReplicatedState>(
         endings = new LinkedHashMap<>(endings);
     }
 
-    Machines<S> draw(RandomGenerator random) {
+    public Machines<S> draw(RandomGenerator random) {
         return Machines.of(factories.apply(random));
     }
 
     /** Runs the checks of the state and returns the value that replicas compare. */
-    long checkAndDigest(S state) {
+    public long checkAndDigest(S state) {
         invariants.forEach((name, check) -> check(name, check, state));
         return digest.applyAsLong(state);
     }
 
-    void checkAtEnd(S state) {
+    public void checkAtEnd(S state) {
         endings.forEach((name, check) -> check(name, check, state));
     }
 
     /** Checks a history against the specification, if there is one. */
-    void requireLinearizable(HistoryCheck history, Machines<?> drawn, Optional<Rollout> rollout, EffectsCheck effects) {
+    public void requireLinearizable(
+            HistoryCheck history, Machines<?> drawn, Optional<Rollout> rollout, EffectsCheck effects) {
         if (checksLinearizability) {
             model.ifPresentOrElse(
                     maker -> history.requireLinearizable(maker.get()),

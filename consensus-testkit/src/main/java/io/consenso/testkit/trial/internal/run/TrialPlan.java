@@ -44,7 +44,7 @@ public record TrialPlan<S extends ReplicatedState>(
     }
 
     /** Draws the options of a schedule. In a quarter of the runs, any number of nodes is down or cut off at once. */
-    FaultOptions drawFaults(int size, RandomGenerator random) {
+    public FaultOptions drawFaults(int size, RandomGenerator random) {
         FaultOptions minority = FaultOptions.everything((size - 1) / 2);
         return faults.apply(random.nextInt(4) == 0 ? minority.withLimits(size, size) : minority);
     }

@@ -8,45 +8,31 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
-import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
-import io.consenso.Role;
-import io.consenso.Status;
 import io.consenso.TypedGroup;
 import io.consenso.autopilot.AutopilotOptions;
-import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.engine.EngineFactory;
-import io.consenso.forwarding.ForwardingStorage;
-import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.partitions.PartitionCalls;
-import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.spi.Storage;
-import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.internal.partitions.SimulatedPartitions;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -54,12 +40,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Simulated nodes n1, n2 and so on that run the partitions "orders", with remote clients. Each process knows only the peers that
- * it was told. A node that deletes the data of a voter fails the test, and so does an error in the log of the partitions.
+ * The {@link SimulatedPartitions} "orders" on the nodes n1, n2 and so on, with remote clients. An error in the log of the
+ * partitions fails the test.
  */
 public final class PartitionedCluster implements AutoCloseable {
     public static final String NAME = "orders";
@@ -77,16 +64,12 @@ public final class PartitionedCluster implements AutoCloseable {
     public Consumer<Partitions> afterStart = partitions -> {};
 
     private final EngineFactory<?> engine;
-    private final SortedMap<Integer, Running> running = new TreeMap<>();
-    private final Map<Integer, Exception> refusedStarts = new TreeMap<>();
-    private final List<String> deletions = new ArrayList<>();
+    private final SimulatedPartitions nodes;
     private final ch.qos.logback.classic.Logger logger =
             (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.consenso.partitions");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private Map<PeerId, String> wanted = Map.of();
     private int clients;
-
-    private record Running(Node node, Partitions partitions) {}
 
     /** Calls from one process. */
     public record Caller(SimulatedNode process, PartitionCalls calls) {
@@ -112,12 +95,13 @@ public final class PartitionedCluster implements AutoCloseable {
         simulation = new Simulation(seed);
         this.engine = engine;
         this.count = count;
+        nodes = new SimulatedPartitions(simulation, NAME, this::start);
         log.start();
         logger.addAppender(log);
     }
 
     public static PeerId n(int number) {
-        return PeerId.of("n" + number);
+        return SimulatedPartitions.n(number);
     }
 
     public static int number(PeerId node) {
@@ -129,21 +113,21 @@ public final class PartitionedCluster implements AutoCloseable {
     }
 
     public Partitions on(int number) {
-        return Objects.requireNonNull(running.get(number), () -> n(number) + " does not run: " + refusedStarts)
-                .partitions();
+        return nodes.on(n(number))
+                .orElseThrow(() -> new AssertionError(n(number) + " does not run: " + nodes.refusedStarts()));
     }
 
     public Set<Integer> running() {
-        return new TreeSet<>(running.keySet());
+        return nodes.running().stream().map(PartitionedCluster::number).collect(Collectors.toCollection(TreeSet::new));
     }
 
     public Optional<Exception> refusedStart(int number) {
-        return Optional.ofNullable(refusedStarts.get(number));
+        return Optional.ofNullable(nodes.refusedStarts().get(n(number)));
     }
 
     /** Returns a line "node group" for each deletion. */
     public List<String> deletions() {
-        return deletions;
+        return nodes.deletions();
     }
 
     public List<String> warnings() {
@@ -154,13 +138,12 @@ public final class PartitionedCluster implements AutoCloseable {
     }
 
     public String group(int partition) {
-        return partition < 0 ? NAME + ".directory" : NAME + "." + partition + "-of-" + count;
+        return nodes.group(partition, count);
     }
 
     public void want(int... numbers) {
-        Map<PeerId, String> next = new TreeMap<>();
-        Arrays.stream(numbers).forEach(number -> next.put(n(number), n(number).value()));
-        wanted = next;
+        wanted = SimulatedPartitions.addresses(
+                Arrays.stream(numbers).mapToObj(PartitionedCluster::n).toList());
     }
 
     /** Gives the nodes three zones in turn. */
@@ -182,86 +165,24 @@ public final class PartitionedCluster implements AutoCloseable {
 
     /** Starts the processes, without waiting for them. */
     public void boot(int... numbers) {
-        for (int number : numbers) {
-            SimulatedNode machine = node(number);
-            machine.program(process -> start(number, process));
-            if (machine.isUp()) {
-                machine.start();
-            } else {
-                machine.restart();
-            }
-        }
+        Arrays.stream(numbers).forEach(number -> nodes.boot(n(number)));
     }
 
-    private void start(int number, SimulatedNode process) {
-        process.onDeath(death -> running.remove(number));
-        refusedStarts.remove(number);
-        try {
-            Storage storage = checked(number, process.storage());
-            Node node = Node.start(knowing(process.transport()), self -> storage, process.host());
-            Partitions.Builder builder = Partitions.builder(NAME)
-                    .partitions(count)
-                    .engine(engine)
-                    .stateMachine(partition -> new Tally())
-                    .options(options.build())
-                    .autopilot(autopilots);
-            settings.accept(number, builder);
-            Partitions partitions = builder.start(node, () -> wanted);
-            running.put(number, new Running(node, partitions));
-            afterStart.accept(partitions);
-        } catch (IOException | IllegalArgumentException e) {
-            refusedStarts.put(number, e);
-        }
-    }
-
-    private Storage checked(int number, Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public void removeGroup(String group) throws IOException {
-                boolean hasData = log(group).lastIndex() > 0;
-                Optional<Membership> newest = replicasOf(group)
-                        .map(Replica::status)
-                        .filter(status -> status.role() == Role.LEADER
-                                && status.membership().index() <= status.commitIndex())
-                        .max(Comparator.comparingLong(Status::epoch))
-                        .map(Status::membership);
-                assertThat(hasData
-                                && newest.filter(members -> members.isVoter(n(number)))
-                                        .isPresent())
-                        .as("%s deletes %s, which has the members %s", n(number), group, newest)
-                        .isFalse();
-                deletions.add(n(number) + " " + group);
-                super.removeGroup(group);
-            }
-        };
-    }
-
-    /** The simulator's own transport lists all processes, which would hide a search that cannot find them. */
-    private static Transport knowing(Transport transport, PeerId... first) {
-        Set<PeerId> known = new TreeSet<>(List.of(first));
-        known.add(transport.self());
-        return new ForwardingTransport(transport) {
-            @Override
-            public Set<PeerId> peers() {
-                return Set.copyOf(known);
-            }
-
-            @Override
-            public void connect(PeerId peer, String address) {
-                super.connect(peer, address);
-                known.add(peer);
-            }
-
-            @Override
-            public Optional<String> addressOf(PeerId peer) {
-                return known.contains(peer) ? Optional.of(peer.value()) : Optional.empty();
-            }
-        };
+    private Partitions start(SimulatedNode process, Node node) throws IOException {
+        Partitions.Builder builder = Partitions.builder(NAME)
+                .partitions(count)
+                .engine(engine)
+                .stateMachine(partition -> new Tally())
+                .options(options.build())
+                .autopilot(autopilots);
+        settings.accept(number(process.peer()), builder);
+        Partitions partitions = builder.start(node, () -> wanted);
+        afterStart.accept(partitions);
+        return partitions;
     }
 
     public Stream<Replica> replicasOf(String group) {
-        return running.values().stream()
-                .flatMap(process -> Stream.ofNullable(process.node().groups().get(group)));
+        return nodes.replicasOf(group);
     }
 
     public void crash(int... numbers) {
@@ -271,56 +192,23 @@ public final class PartitionedCluster implements AutoCloseable {
     /** Crashes the nodes and gives them empty disks. */
     public void wipe(int... numbers) {
         crash(numbers);
-        Arrays.stream(numbers).forEach(number -> node(number).disk().wipe());
+        Arrays.stream(numbers).forEach(number -> nodes.wipe(n(number)));
     }
 
     /** Closes the partitions and the node, which drains an unwanted one, and then ends the process. */
     public CompletableFuture<Boolean> stop(int number) {
-        Running process = Objects.requireNonNull(running.get(number));
-        return node(number)
-                .call(() -> {
-                    process.partitions().close();
-                    running.remove(number);
-                    try {
-                        process.node().close();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                    return CompletableFuture.completedFuture(true);
-                })
+        return nodes.close(n(number))
                 .whenComplete((done, failure) -> simulation.after(Duration.ZERO, node(number)::kill));
     }
 
-    /** Runs a tool on the storage of a node that is down. */
-    public void offline(int number, StorageTool tool) {
-        SimulatedNode machine = node(number);
-        machine.kill();
-        machine.program(process -> {});
-        machine.restart();
-        machine.run(() -> {
-            try {
-                tool.run(machine.storage());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-        machine.kill();
-    }
-
-    /** Works on a storage that no node uses. */
-    public interface StorageTool {
-        void run(Storage storage) throws IOException;
+    /** Stops the node, and runs a tool on its storage. */
+    public void offline(int number, SimulatedPartitions.StorageTool tool) {
+        nodes.offline(n(number), tool);
     }
 
     /** Takes a backup of a partition, or with -1 of the directory. */
     public byte[] backup(int partition) {
-        SimulatedNode tool = simulation.node(PeerId.of("tool" + ++clients));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        await(tool.call(() -> Client.open(tool.transport(), group(partition), ClientOptions.defaults(), tool.host())
-                .admin()
-                .backup(out)));
-        tool.kill();
-        return out.toByteArray();
+        return await(nodes.backup(group(partition))).toArray();
     }
 
     public void restore(int number, int partition, byte[] backup) {
@@ -336,10 +224,7 @@ public final class PartitionedCluster implements AutoCloseable {
     /** Opens a remote client that knows only this node. */
     public Caller client(int contact) {
         SimulatedNode process = simulation.node(PeerId.of("client" + ++clients));
-        return new Caller(
-                process,
-                PartitionClient.open(
-                        knowing(process.transport(), n(contact)), NAME, ClientOptions.defaults(), process.host()));
+        return new Caller(process, nodes.client(process, n(contact), ClientOptions.defaults()));
     }
 
     public void run(long millis) {
@@ -362,13 +247,7 @@ public final class PartitionedCluster implements AutoCloseable {
 
     /** Returns the placement, or empty if the directory does not answer. */
     public Optional<Placement> tryPlacement() {
-        return running.keySet().stream().findFirst().flatMap(number -> {
-            Partitions partitions = on(number);
-            CompletableFuture<Optional<Placement>> placement =
-                    node(number).call(partitions::placement).handle((known, failure) -> Optional.ofNullable(known));
-            simulation.runUntil(placement::isDone, Duration.ofMillis(300));
-            return placement.getNow(Optional.empty());
-        });
+        return running().stream().findFirst().flatMap(number -> nodes.placement(n(number), Duration.ofMillis(300)));
     }
 
     public Placement awaitPlacement(Predicate<Placement> condition) {
@@ -388,25 +267,12 @@ public final class PartitionedCluster implements AutoCloseable {
                 && placement.nodes().stream().map(Placement.Member::id).toList().equals(List.copyOf(wanted.keySet()))
                 && wanted.keySet().stream()
                         .map(PartitionedCluster::number)
-                        .allMatch(number -> running.containsKey(number)
+                        .allMatch(number -> nodes.on(n(number)).isPresent()
                                 && on(number).health().isReady()));
     }
 
     public String describe() {
-        StringBuilder text = new StringBuilder(
-                "seed " + simulation.seed() + ", wanted " + wanted.keySet() + ", refused " + refusedStarts);
-        running.forEach((number, process) -> {
-            text.append("\n" + n(number) + ": " + process.partitions().health() + " "
-                    + process.partitions().advice());
-            process.node().groups().forEach((group, replica) -> {
-                if (replica.advice().isPresent() || !replica.health().isReady()) {
-                    text.append("\n  " + group + " " + replica.standing().phase() + " "
-                            + replica.status().role() + " " + replica.status().membership() + " "
-                            + replica.healthWithoutAdvice().problem() + " " + replica.advice());
-                }
-            });
-        });
-        return text + "\n" + tryPlacement().map(Placement::toString).orElse("no placement");
+        return "seed " + simulation.seed() + ", wanted " + wanted.keySet() + ", " + nodes.describe();
     }
 
     @Override

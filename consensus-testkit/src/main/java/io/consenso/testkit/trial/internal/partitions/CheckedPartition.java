@@ -1,0 +1,111 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.trial.internal.partitions;
+
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.testkit.history.History;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.simulation.TimedMachine;
+import io.consenso.testkit.trial.internal.check.AgreementCheck;
+import io.consenso.testkit.trial.internal.check.CheckedMachine;
+import io.consenso.testkit.trial.internal.check.EffectsCheck;
+import io.consenso.testkit.trial.internal.check.HistoryCheck;
+import io.consenso.testkit.trial.internal.environment.Application;
+import io.consenso.testkit.trial.internal.environment.Environment;
+import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.StateDisks;
+import io.consenso.testkit.trial.internal.environment.Verdict;
+import io.consenso.testkit.trial.internal.run.MachinePlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The state machines and the history of one partition. */
+final class CheckedPartition<S extends ReplicatedState> {
+    private final String group;
+    private final MachinePlan<S> plan;
+    private final Machines<S> kind;
+    private final History history;
+    private final AgreementCheck agreement;
+    private final EffectsCheck effects;
+    private final StateDisks disks;
+    private final CheckedMachine.Checks<S> checks;
+    private final Map<PeerId, CheckedMachine<S>> machines = new TreeMap<>();
+
+    /** The commands that one process has submitted together, in that order. */
+    private final List<List<Long>> sequences = new ArrayList<>();
+
+    CheckedPartition(
+            String group,
+            MachinePlan<S> plan,
+            Machines<S> kind,
+            Simulation simulation,
+            Application application,
+            Verdict verdict) {
+        this.group = group;
+        this.plan = plan;
+        this.kind = kind;
+        Consumer<AssertionError> finding = error -> verdict.found(named(error));
+        history = new History(simulation::now);
+        agreement = new AgreementCheck(finding, true);
+        effects = new EffectsCheck(history, finding, true);
+        disks = new StateDisks(
+                simulation, application, verdict, false, kind, simulation.random("state disks/" + group));
+        checks = new CheckedMachine.Checks<>(
+                agreement,
+                effects,
+                plan::checkAndDigest,
+                new Environment.StateSize(0, Duration.ZERO, Duration.ZERO, 0),
+                application);
+    }
+
+    private AssertionError named(AssertionError error) {
+        return new AssertionError(group + ": " + error.getMessage(), error);
+    }
+
+    History history() {
+        return history;
+    }
+
+    int applied() {
+        return agreement.size();
+    }
+
+    ReplicatedState newMachine(SimulatedNode node) {
+        StateDisks.Disk disk = disks.start(node, group, kind);
+        S state = kind.factory().apply(disk::ownDirectory);
+        CheckedMachine<S> machine = new CheckedMachine<>(node.peer(), state, checks, disk, version -> {});
+        machines.put(node.peer(), machine);
+        return TimedMachine.of(node, true, machine.asReplicated());
+    }
+
+    void expectInOrder(List<Long> commands) {
+        sequences.add(commands);
+    }
+
+    boolean hasAppliedAll(PeerId holder) {
+        return Objects.requireNonNull(machines.get(holder)).applied() == agreement.size();
+    }
+
+    void checkAtEnd(PeerId holder) {
+        plan.checkAtEnd(Objects.requireNonNull(machines.get(holder)).machine());
+    }
+
+    void requireRightHistory() {
+        try {
+            HistoryCheck check = new HistoryCheck(history, agreement);
+            check.requireExactlyOnce();
+            sequences.forEach(check::requireInOrder);
+            plan.requireLinearizable(check, kind, Optional.empty(), effects);
+        } catch (AssertionError e) {
+            throw named(e);
+        }
+    }
+}
