@@ -6,8 +6,9 @@
   </appender>
   <!-- Simulated replicas halt and are taken back all the time, as they should. -->
   <logger name="io.consenso.runtime" level="${consenso.log:-OFF}"/>
-  <!-- The autopilot warns of each long wait. Its errors are bugs. -->
+  <!-- The autopilot and the partitions warn of each long wait. Their errors are bugs. -->
   <logger name="io.consenso.autopilot" level="${consenso.log:-ERROR}"/>
+  <logger name="io.consenso.partitions" level="${consenso.log:-ERROR}"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>

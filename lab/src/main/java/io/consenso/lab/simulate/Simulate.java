@@ -15,6 +15,7 @@ import io.consenso.testkit.trial.Campaign;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialFailure;
 import io.consenso.testkit.trial.TrialReport;
+import io.consenso.testkit.trial.Workload;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -127,6 +128,12 @@ public final class Simulate implements Callable<Integer> {
             names = "--autopilot",
             description = "An autopilot founds the group and follows a list that changes, while volumes are lost.")
     private boolean autopilot;
+
+    @Option(
+            names = "--partitions",
+            description =
+                    "The registers are in partitions that move between the nodes; --replicas counts their copies.")
+    private boolean partitions;
 
     @Option(
             names = "--faulty-seconds",
@@ -286,10 +293,21 @@ public final class Simulate implements Callable<Integer> {
         Protocol protocol = subject.protocol();
         Registers registers = subject.registers();
         TestedEngine<?> tested = engine(protocol);
-        Trial<ReplicatedState> trial = TrialContract.configured(
-                        tested, Trial.ofVarying(tested.factory(), random -> registers.draw(random, featured)))
-                .comparingWholeStates()
-                .faults(options -> faults.isEmpty() ? options : options.withKinds(faults))
+        Trial<ReplicatedState> trial = Trial.ofVarying(tested.factory(), random -> registers.draw(random, featured));
+        if (partitions) {
+            if (witness || groups != null) {
+                throw new CommandLine.ParameterException(
+                        new CommandLine(this), "--partitions cannot be combined with --witness or --groups");
+            }
+            trial.withPartitions()
+                    .clients(2, 4)
+                    .workload(Workload.registers(6))
+                    .electionTimeout(tested.timeout())
+                    .engines(tested::factory);
+        } else {
+            TrialContract.configured(tested, trial).comparingWholeStates();
+        }
+        trial.faults(options -> faults.isEmpty() ? options : options.withKinds(faults))
                 .faultyFor(Duration.ofSeconds(faultySeconds))
                 .replayedBy("lab/simulate --engine=" + protocol.word()
                         + (registers == Registers.ACTIVE ? "" : " --style=" + registers.word())
@@ -299,8 +317,9 @@ public final class Simulate implements Callable<Integer> {
                         + (groups == null ? "" : " --groups=" + groups)
                         + (kinds.isEmpty() ? "" : " --faults=" + String.join(",", kinds))
                         + (witness ? " --witness" : "")
-                        + (autopilot ? " --autopilot" : ""));
-        if (autopilot) {
+                        + (autopilot ? " --autopilot" : "")
+                        + (partitions ? " --partitions" : ""));
+        if (autopilot && !partitions) {
             trial.withAutopilot().replicas(3, 4, 5, 6);
         }
         if (witness) {

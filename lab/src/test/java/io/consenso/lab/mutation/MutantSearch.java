@@ -105,7 +105,7 @@ public final class MutantSearch {
             return new Outcome(mutant, mutant.scenario(), "scenario", finding, 0, since(start));
         }
         boolean isOfRuntime =
-                mutant.file().contains("/runtime/") || mutant.file().contains("/autopilot/");
+                Stream.of("/runtime/", "/autopilot/", "/partitions/").anyMatch(mutant.file()::contains);
         for (int spent = 1; spent <= budget; spent++) {
             long seed = firstSeed + spent - 1;
             String finding = isOfRuntime ? "" : bareEngines(classes, seed);

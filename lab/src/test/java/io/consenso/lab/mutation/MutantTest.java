@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * <ul>
  *   <li>Bare engines: for each seed, 70 random schedules of messages, checked by the invariants of the engine.
  *   <li>Whole replicas: for each seed, one trial with two to five replicas and faults that need no operator. Some
- *       subclasses add files, views, timers and a feed, failing codecs, RocksDB, or autopilots.
+ *       subclasses add files, views, timers and a feed, failing codecs, RocksDB, autopilots, or partitions.
  *   <li>Recipes: for each seed, one trial of {@code lab/simulate --recipes}.
  *   <li>The explorer: one family of cases of one script, until a case fails.
  *   <li>A scenario: one existing test of the engine or in {@code tests/runtime}.
@@ -61,7 +61,8 @@ abstract class MutantTest {
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
     private static final boolean RANDOM_ALONE = Boolean.getBoolean("consenso.mutants.random");
     private static final int SEEDS_UNCHANGED = 8;
-    private static final Path[] SOURCES = Stream.of("consensus-api", "consensus-raft", "consensus-paxos")
+    private static final Path[] SOURCES = Stream.of(
+                    "consensus-api", "consensus-partitions", "consensus-raft", "consensus-paxos")
             .map(module -> Path.of("..", module, "src", "main", "java"))
             .toArray(Path[]::new);
 

@@ -1,0 +1,57 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.mutation;
+
+import io.consenso.raft.TestedRaft;
+import java.util.List;
+
+/** Plants a bug against each safety rule of partitions. The module is the same for all engines. */
+final class PartitionMutantTest extends MutantTest {
+    PartitionMutantTest() {
+        super(TestedRaft.class, mutants(), PartitionProbe.class);
+    }
+
+    private static Mutant mutant(String name, String rule, String type, String original, String replacement) {
+        return new Mutant(name, rule, "io/consenso/partitions/" + type + ".java", original, replacement);
+    }
+
+    private static List<Mutant> mutants() {
+        return List.of(
+                mutant(
+                        "copy-leaves-first",
+                        "A partition adds a copy before it removes one.",
+                        "Steps",
+                        "if (row.getWantedCount() > target.size()) {",
+                        "if (!surplus.isEmpty() && row.getWantedCount() > 1 && row.getWantedCount() >= target.size()) {"),
+                mutant(
+                        "serves-during-the-founding",
+                        "A partition serves only after the directory has stored the ids.",
+                        "Agent",
+                        "(confirmedId != null && confirmedId == groupId)",
+                        "groupId != 0"),
+                mutant(
+                        "deletes-on-the-word-of-the-directory",
+                        "A node deletes data only after the partition has committed the removal.",
+                        "Removals",
+                        "answer != null && isProof(answer, held.replica(), duty);",
+                        "duty.hasIdentity();"),
+                mutant(
+                        "old-copy-returns",
+                        "Nothing returns to a node before it has reported the deletion.",
+                        "Steps",
+                        "&& !survey.of(row.getPartition()).containsKey(node)",
+                        ""),
+                mutant(
+                        "new-clients-need-the-directory",
+                        "Without the directory, partitions serve, restart and are found.",
+                        "Lookups",
+                        "if (store.record().getFounded()) {",
+                        "if (store.record().getFounded() && link.leader().isPresent()) {"),
+                mutant(
+                        "silence-moves-copies",
+                        "Silence moves nothing, unless the operator sets a time.",
+                        "Plan",
+                        "rest.keySet().removeAll(round.overdue());",
+                        "rest.keySet().retainAll(round.survey().nodes().keySet());"));
+    }
+}
