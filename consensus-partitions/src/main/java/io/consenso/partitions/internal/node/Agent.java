@@ -288,6 +288,9 @@ final class Agent {
             answers.remove(partition);
             return true;
         }
+        if (duty != null && mayFound(duty)) {
+            abandonOtherFounders(partition, duty);
+        }
         Optional<HeldReplica> running = ensureRunning(partition, duty);
         if (running.isEmpty()) {
             return false;
@@ -304,6 +307,17 @@ final class Agent {
         }
         boolean handsOver = duty != null && isSteered && handOvers.follow(duty, held.replica(), status);
         return isSettled && !handsOver && (duty == null || isSteered);
+    }
+
+    /** A founding needs all its founders, so it begins again without one that is gone. Nothing has served yet. */
+    private void abandonOtherFounders(int partition, Duty duty) throws IOException {
+        Optional<HeldReplica> held = replicas.find(partition).filter(own -> own.awaitsOtherFounders(duty));
+        if (held.isPresent()) {
+            replicas.close(partition);
+            if (held.get().awaitsOtherFounders(duty)) {
+                replicas.delete(partition);
+            }
+        }
     }
 
     /** The permission of an autopilot to found is fixed, so a replica without a group restarts when that changes. */

@@ -75,6 +75,15 @@ final class HeldReplica {
         return replica().standing().phase();
     }
 
+    /** Returns whether the replica has no data yet, and is bound to a founder that the duty lacks. */
+    boolean awaitsOtherFounders(Duty duty) {
+        Standing standing = replica().standing();
+        return standing.phase() == Standing.Phase.FOUNDING
+                && standing.founders().stream()
+                        .flatMap(founders -> founders.voters().stream())
+                        .anyMatch(founder -> !duty.getWantedList().contains(founder.value()));
+    }
+
     /** Returns the names of the consumers that the replica has. */
     Set<String> consumers() {
         return consumers;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
+import io.consenso.Standing;
 import io.consenso.partitions.Placement;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.trial.Seeds;
@@ -98,6 +99,27 @@ class PartitionFoundingTest extends PartitionedTest {
         assertThat(after.directory().identity()).isEqualTo(before.directory().identity());
         assertThat(identities(after)).isEqualTo(identities(before));
         addToAll(cluster.member(1), 2);
+    }
+
+    @Test
+    @Tag("long")
+    void aFounderThatIsGoneForGoodIsReplaced() {
+        prepare(1);
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        group.equals(cluster.group(0)) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
+        cluster.want(1, 2, 3);
+        cluster.boot(1, 2, 3);
+        cluster.until(() -> cluster.replicasOf(cluster.group(0))
+                .anyMatch(replica -> replica.standing().phase() == Standing.Phase.FOUNDING));
+        cluster.run(1_000);
+        cluster.crash(3);
+        cluster.simulation.network().unfilter();
+
+        cluster.found(new int[] {1, 2, 4}, 4);
+
+        addToAll(cluster.client(1), 1);
     }
 
     @Test
