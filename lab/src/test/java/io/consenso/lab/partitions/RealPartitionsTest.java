@@ -129,7 +129,7 @@ class RealPartitionsTest {
 
     @Test
     void aNodeReplacesAnotherAndRestarts(@TempDir Path directory) throws Exception {
-        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        InetAddress loopback = InetAddress.getLoopbackAddress();
         List<ServerSocket> free = new ArrayList<>();
         for (String id : List.of("a", "b", "c", "d")) {
             free.add(new ServerSocket(0, 1, loopback));

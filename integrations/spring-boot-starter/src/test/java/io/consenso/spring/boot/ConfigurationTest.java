@@ -225,7 +225,7 @@ class ConfigurationTest {
         ConsensoProperties defaults = bind(properties(Map.of()), Map.of());
         ConsensoProperties.Client client = defaults.client();
 
-        assertThat(new ReplicaSettings(defaults, null, null).options())
+        assertThat(new ReplicaSettings(defaults, null, null, null).options())
                 .usingRecursiveComparison()
                 .isEqualTo(ReplicaOptions.defaults());
         assertThat(defaults.autopilot().options()).isEqualTo(AutopilotOptions.defaults());

@@ -30,7 +30,7 @@ final class ZonedNodes extends ProcessCluster<LocalProcess> {
     private String seen = "";
 
     ZonedNodes(Path launcher, Protocol protocol, Path data) throws IOException {
-        super(data, Duration.ofSeconds(120), Duration.ofMillis(250));
+        super(data, Duration.ofMinutes(2), Duration.ofMillis(250));
         this.launcher = launcher;
         this.protocol = protocol;
         transport = NettyTransport.bind(

@@ -23,7 +23,7 @@ public enum Fullness {
 
     /** Returns whether the operation is refused. A time to live takes memory, but frees more later. */
     public boolean refuses(Op op) {
-        return op == Op.EXPIRE || op == Op.EXPIRE_IF ? this == OVERFULL : op.needsMemory() && this != ROOM;
+        return (op == Op.EXPIRE || op == Op.EXPIRE_IF) ? this == OVERFULL : op.needsMemory() && this != ROOM;
     }
 
     public Fullness max(Fullness other) {
