@@ -69,7 +69,10 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
     /** Creates the state machines of the partitions. */
     @FunctionalInterface
     public interface StateMachineFactory {
-        /** Returns a new, empty state machine. Called by one thread at a time, whenever a replica starts on this node. */
+        /**
+         * Returns a new, empty state machine. Called by one thread at a time, whenever a replica starts on this node. An object
+         * that it has returned before is refused.
+         */
         ReplicatedState create(int partition) throws IOException;
     }
 
@@ -128,7 +131,8 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
 
     /**
      * Returns whether this node is live and ready. It is ready if the partitions are founded, and so are all its copies, except
-     * those that only move to or from it. It is not live if a replica has halted. The directory is not needed for either.
+     * those that only move to or from it. It is not live if a replica has halted. The directory is not needed for either. The
+     * calls of this node count as in {@link Client#health}.
      */
     public Health health() {
         return running.health();
@@ -277,7 +281,8 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
          * such as too few nodes or zones, appears in {@link Partitions#health} and {@link Partitions#advice}, and changes nothing.
          *
          * @param wanted names all nodes, at most 1,000
-         * @throws IllegalStateException if a required setting is missing, or if the node runs these partitions already
+         * @throws IllegalStateException if a required setting is missing, if the node runs these partitions already, or if
+         *     the factory returns no new object
          * @throws IllegalArgumentException if the stored data has another number of partitions, or as {@link
          *     Replica.Builder#start} does
          * @throws UnsupportedOperationException if the storage cannot list its groups

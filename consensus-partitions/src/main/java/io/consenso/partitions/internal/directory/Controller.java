@@ -277,8 +277,7 @@ public final class Controller {
     }
 
     private void propose(TableChange.Builder change) {
-        CompletableFuture<Bytes> reply =
-                replica.propose(Bytes.wrap(change.build().toByteArray()));
+        CompletableFuture<Bytes> reply = replica.propose(machine.admit(change.build()));
         isProposing = true;
         var unused = reply.whenComplete((applied, failure) -> lane.defer(() -> {
             isProposing = false;

@@ -4,22 +4,43 @@ package io.consenso.partitions.internal.directory;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.StateMachine;
 import io.consenso.partitions.proto.TableChange;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 
 /** Stores the rows that the leader has computed. It decides nothing, so builds with different planners never differ. */
 public final class DirectoryMachine implements StateMachine {
     static final Bytes APPLIED = Bytes.of((byte) 1);
 
     private volatile Table table = Table.EMPTY;
+    private volatile Bytes admitted = Bytes.EMPTY;
 
     /** Any thread. */
     public Table table() {
         return table;
+    }
+
+    /** Returns the command for a change of the controller. No other enters the log through this replica. */
+    Bytes admit(TableChange change) {
+        Bytes command = Bytes.wrap(change.toByteArray());
+        admitted = command;
+        return command;
+    }
+
+    /** Otherwise any client could change the members of all partitions, which only administrators may do. */
+    @Override
+    public Optional<Codec<?>> admissionCodec() {
+        return Optional.of(Codec.<byte[]>of(bytes -> bytes, bytes -> {
+            if (!Bytes.wrap(bytes).equals(admitted)) {
+                throw new IllegalArgumentException("only its leader changes the directory of partitions");
+            }
+            return bytes;
+        }));
     }
 
     /** A replica forwards commands, so a change may come from a former leader. Then its version is outdated. */

@@ -16,10 +16,19 @@ import java.util.stream.Stream;
 
 /** Tells whether this node serves its share, and what the partitions wait for. Thread-safe. */
 record NodeHealth(
-        Settings settings, String self, LocalStore store, LocalReplicas replicas, Agent agent, DirectoryLink link) {
+        Settings settings,
+        String self,
+        LocalStore store,
+        LocalReplicas replicas,
+        Agent agent,
+        DirectoryLink link,
+        CheckedFactory factory) {
 
     Optional<String> advice() {
-        return Stream.of(agent.problem().map(problem -> self + ": " + problem), link.advice(), mayNotFound())
+        return Stream.of(
+                        factory.problem().or(agent::problem).map(problem -> self + ": " + problem),
+                        link.advice(),
+                        mayNotFound())
                 .flatMap(Optional::stream)
                 .distinct()
                 .reduce((left, right) -> left + "; " + right);

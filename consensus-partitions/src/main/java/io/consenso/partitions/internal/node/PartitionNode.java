@@ -73,14 +73,16 @@ public final class PartitionNode {
         host = node.host();
         access = new NodeAccess(node);
         store = new LocalStore(settings, access, node.self());
-        replicas = new LocalReplicas(settings, application, node, access);
+        CheckedFactory factory = new CheckedFactory(settings, host, application.machines());
+        replicas = new LocalReplicas(
+                settings, new Application(application.engine(), factory, application.listeners()), node, access);
         channel = new Channel(
                 node.transport(), host.lane(settings.names().set() + "-partitions"), settings.names(), true);
         reader = new ListReader(settings, wanted, node, replicas::addNode);
         agent = new Agent(settings, node, channel, store, replicas);
         link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader);
         lookups = new Lookups(channel, store, replicas, agent, reader, link);
-        health = new NodeHealth(settings, self, store, replicas, agent, link);
+        health = new NodeHealth(settings, self, store, replicas, agent, link, factory);
         ReplicaOptions options = settings.replicas();
         router = new Router(
                 channel,
@@ -118,7 +120,11 @@ public final class PartitionNode {
     }
 
     public Health health() {
-        return isClosed ? new Health(false, Optional.of("closed")) : health.health();
+        if (isClosed) {
+            return new Health(false, Optional.of("closed"));
+        }
+        Health copies = health.health();
+        return copies.isReady() ? router.health() : copies;
     }
 
     public Optional<String> advice() {
