@@ -148,7 +148,7 @@ final class Overview {
                 .addAllWanted(row.getWantedList())
                 .setMayFound(mayFound && partition != Names.DIRECTORY && !survey.hasGroup(partition));
         if (row.hasIdentity() && !row.getRestoring()) {
-            duty.setIdentity(row.getIdentity());
+            duty.setIdentity(row.getIdentity()).addAllFormer(row.getFormerList());
         }
         plan.flatMap(known -> known.leader(partition))
                 .filter(node -> survey.isReady(partition, node))

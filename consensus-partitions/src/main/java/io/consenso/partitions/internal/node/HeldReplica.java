@@ -115,6 +115,16 @@ final class HeldReplica {
                                 .isPresent());
     }
 
+    /** Returns whether the directory knows that a restore or a recovery has replaced the history of this replica. */
+    boolean isReplacedIn(Duty duty) {
+        return duty.getIdentity().getHistoryId() != 0
+                && isForeignTo(duty)
+                && replica()
+                        .identity()
+                        .filter(own -> !Identities.isNewHistory(Identities.encode(own), duty.getFormerList()))
+                        .isPresent();
+    }
+
     /** Gives the list to the autopilot, unless the directory knows less than this replica. Returns whether it has. */
     boolean steer(Duty duty, Map<String, String> addresses, Status status) {
         boolean isOutdated = isCommitted(status) && status.membership().index() > duty.getMembersIndex();
