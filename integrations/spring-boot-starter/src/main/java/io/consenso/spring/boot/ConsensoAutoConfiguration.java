@@ -7,6 +7,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.partitions.Partitions;
 import java.util.List;
+import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -43,12 +44,14 @@ public final class ConsensoAutoConfiguration {
         StrayMembers.check(environment);
         YamlScalars.check(settings);
         Mode mode = Mode.of(environment, context.getBeanFactory());
-        boolean hasPartitions =
-                context.getBeanFactory().getBeanNamesForType(Partitions.StateMachineFactory.class, true, false).length
-                        > 0;
-        IgnoredSettings.check(environment, settings, mode, hasPartitions);
+        IgnoredSettings.check(environment, settings, mode, hasPartitions(context));
         mode.requireNoneMisplaced(environment, settings);
         return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), environment, mode);
+    }
+
+    private static boolean hasPartitions(ConfigurableApplicationContext context) {
+        return context.getBeanFactory().getBeanNamesForType(Partitions.StateMachineFactory.class, true, false).length
+                > 0;
     }
 
     @Bean
@@ -61,7 +64,8 @@ public final class ConsensoAutoConfiguration {
     static ConfigurationPropertiesBindHandlerAdvisor consensoBinding(ConfigurableApplicationContext context) {
         Environment environment = context.getEnvironment();
         boolean isInMemory = Mode.of(environment, context.getBeanFactory()).isInMemoryByChoice(environment);
-        return parent -> new PropertyValues(new EmptySections(parent), isInMemory);
+        Set<String> foreign = hasPartitions(context) ? Set.of() : IgnoredSettings.sharedOfPartitions(environment);
+        return parent -> new PropertyValues(new EmptySections(parent), isInMemory, foreign);
     }
 
     @Bean(GroupBeans.GROUPS)

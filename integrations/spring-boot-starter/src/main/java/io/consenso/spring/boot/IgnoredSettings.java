@@ -11,10 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
 /**
@@ -54,6 +56,15 @@ final class IgnoredSettings {
 
     static void check(ConfigurableEnvironment environment, List<Setting> settings, Mode mode, boolean hasPartitions) {
         new IgnoredSettings(environment, settings, mode, hasPartitions).check();
+    }
+
+    /** Returns the keys of partitions that variables or system properties set. */
+    static Set<String> sharedOfPartitions(Environment environment) {
+        return Setting.allOf(environment).stream()
+                .filter(Setting::isShared)
+                .flatMap(setting -> setting.boundKey().stream())
+                .filter(OF_PARTITIONS::contains)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private void check() {

@@ -45,13 +45,18 @@ final class PropertyValues extends AbstractBindHandler {
             GroupBeans.PARTITION_NAMES);
 
     private final Map<Class<?>, BiFunction<String, String, Object>> parsers;
+    private final Set<String> foreign;
 
     /** Is set while Boot looks up a value for it. Boot creates a handler for each binding. */
     private @Nullable BiFunction<String, String, Object> parser;
 
-    /** @param allowsShortTimes whether a time below its minimum is only logged, because tests use such times */
-    PropertyValues(BindHandler parent, boolean allowsShortTimes) {
+    /**
+     * @param allowsShortTimes whether a time below its minimum is only logged, because tests use such times
+     * @param foreign the keys that have no effect, and whose values may be meant for another program
+     */
+    PropertyValues(BindHandler parent, boolean allowsShortTimes, Set<String> foreign) {
         super(parent);
+        this.foreign = foreign;
         parsers = Map.of(
                 boolean.class, (key, text) -> Words.isOn(text),
                 Boolean.class, (key, text) -> Words.isOn(text),
@@ -88,6 +93,13 @@ final class PropertyValues extends AbstractBindHandler {
             value = text.strip();
         }
         return super.onSuccess(name, target, context, value);
+    }
+
+    @Override
+    public @Nullable Object onFailure(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
+        parser = null;
+        return foreign.contains(name.toString()) ? null : super.onFailure(name, target, context, error);
     }
 
     @Override

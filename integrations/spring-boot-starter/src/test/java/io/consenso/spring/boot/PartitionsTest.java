@@ -241,6 +241,21 @@ class PartitionsTest {
         assertThat(output).contains("CONSENSO_PARTITIONS has no effect");
     }
 
+    /** These names were free in 0.3, so an application or its scripts may use them. */
+    @Test
+    void anyValueOfAVariableIsAcceptedWithoutPartitions() {
+        Map.of(
+                        "CONSENSO_PARTITIONS", "0,1,2",
+                        "CONSENSO_COPIES", "all",
+                        "CONSENSO_DRAIN_TIMEOUT", "30",
+                        "CONSENSO_MOVE_FROM_SILENT_NODE_AFTER", "never")
+                .forEach((name, value) -> assertThat(Settings.bind(Apps.variables(Map.of(name, value))))
+                        .isEqualTo(Settings.bind()));
+
+        assertThat(apps.failure(Orders.class, QUICK, Apps.variables(Map.of("CONSENSO_DRAIN_TIMEOUT", "30"))))
+                .contains("has no unit");
+    }
+
     @Test
     @Tag("process")
     void threeMembersServeAClientAndAnUnwantedOneIsDrained() throws IOException {
