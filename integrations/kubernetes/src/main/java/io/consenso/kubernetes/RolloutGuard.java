@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * The {@code preStop} hook of the chart. It keeps a pod that a rollout replaces running while the majority needs it. The
- * grace period of the pod bounds the wait.
+ * grace period of the pod bounds the wait. Any two pods may share a partition, so with partitions it waits for all others.
  *
  * <p>With {@code podManagementPolicy: Parallel}, the controller deletes the highest outdated pod without a look at the
  * lower ones, and without asking the disruption budget.
@@ -23,21 +23,24 @@ final class RolloutGuard {
     private static final long INTERVAL_MILLIS = 1_000;
 
     private final int ordinal;
+    private final boolean hasPartitions;
     private boolean isHolding;
 
     /** When this pod was last the only one that could keep the majority. At first, when the hook began. */
     private long neededAtNanos;
 
-    RolloutGuard(int ordinal, long nowNanos) {
+    RolloutGuard(int ordinal, boolean hasPartitions, long nowNanos) {
         this.ordinal = ordinal;
+        this.hasPartitions = hasPartitions;
         neededAtNanos = nowNanos;
     }
 
-    /** Returns when the pod may stop. The only argument is its name. */
+    /** Returns when the pod may stop. The arguments are its name, and {@code --partitions} if it has some. */
     public static void main(String[] args) throws IOException, InterruptedException {
         int hyphen = args[0].lastIndexOf('-');
         String name = args[0].substring(0, hyphen);
-        RolloutGuard guard = new RolloutGuard(Integer.parseInt(args[0].substring(hyphen + 1)), System.nanoTime());
+        int ordinal = Integer.parseInt(args[0].substring(hyphen + 1));
+        RolloutGuard guard = new RolloutGuard(ordinal, List.of(args).contains("--partitions"), System.nanoTime());
         ServiceAccount account = new ServiceAccount(StatefulSetMembers.SERVICE_ACCOUNT);
         String namespace = account.namespace();
         ApiClient api = new ApiClient(
@@ -76,10 +79,11 @@ final class RolloutGuard {
                 .toList();
         int majority = pods.size() / 2 + 1;
         int staying = pods.size() - 1 - missing.size();
-        if (missing.isEmpty() || staying >= majority) {
+        if (missing.isEmpty() || (!hasPartitions && staying >= majority)) {
             return Optional.empty();
         }
-        boolean isNeeded = pods.get(ordinal).isReady() && staying == majority - 1;
+        // One partition without a majority makes this pod unready, although its other partitions may need it.
+        boolean isNeeded = hasPartitions ? staying > 0 : pods.get(ordinal).isReady() && staying == majority - 1;
         // A rollback makes the revision current again, but cannot undo the deletion. So only the first look counts.
         if (!isHolding && (!isNeeded || pods.get(ordinal).revision().equals(rollout.revision()))) {
             return Optional.empty();
@@ -91,9 +95,13 @@ final class RolloutGuard {
             neededAtNanos = nowNanos;
         }
         isHolding = true;
-        return nowNanos - neededAtNanos < SETTLE_NANOS
-                ? Optional.of("the majority needs it until a pod with one of the ordinals " + missing + " is ready")
-                : Optional.empty();
+        return nowNanos - neededAtNanos < SETTLE_NANOS ? Optional.of(reason(missing)) : Optional.empty();
+    }
+
+    private String reason(List<Integer> missing) {
+        return hasPartitions
+                ? "partitions may need it until the pods with the ordinals " + missing + " are ready"
+                : "the majority needs it until a pod with one of the ordinals " + missing + " is ready";
     }
 
     /** Returns empty if the pod may stop although the state is unknown. */

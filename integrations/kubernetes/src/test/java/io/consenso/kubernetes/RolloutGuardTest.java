@@ -37,21 +37,55 @@ class RolloutGuardTest {
             '',    2, false
             """)
     void anOutdatedPodWaitsIfTheMajorityNeedsIt(String pods, int ordinal, boolean waits) throws IOException {
-        assertThat(new RolloutGuard(ordinal, 0)
+        assertThat(new RolloutGuard(ordinal, false, 0)
+                        .reasonToWait(rollout("new", pods), 0)
+                        .isPresent())
+                .isEqualTo(waits);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            drrrrR, 5, true
+            r-rrrR, 5, true
+            RrrrrR, 5, true
+            rrRrrd, 2, true
+            ddrrrR, 5, true
+            ddrrrD, 5, true
+            drR,    2, true
+            rrrrrR, 5, false
+            Drrrrr, 0, false
+            ddD,    2, false
+            RRRRRR, 3, false
+            drr,    5, false
+            '',     5, false
+            """)
+    void withPartitionsAnOutdatedPodWaitsForAllOthers(String pods, int ordinal, boolean waits) throws IOException {
+        assertThat(new RolloutGuard(ordinal, true, 0)
                         .reasonToWait(rollout("new", pods), 0)
                         .isPresent())
                 .isEqualTo(waits);
     }
 
     @Test
+    void withPartitionsTheWaitLastsUntilTheLastPodIsReady() throws IOException {
+        RolloutGuard guard = new RolloutGuard(5, true, 0);
+
+        assertThat(guard.reasonToWait(rollout("new", "ddrrrR"), 0)).isPresent();
+        assertThat(guard.reasonToWait(rollout("new", "rdrrrR"), 5 * SETTLE_NANOS))
+                .contains("partitions may need it until the pods with the ordinals [1] are ready");
+        assertThat(guard.reasonToWait(rollout("new", "rrrrrR"), 5 * SETTLE_NANOS))
+                .isEmpty();
+    }
+
+    @Test
     void aPodThatIsDeletedOutsideARolloutStops() throws IOException {
-        assertThat(new RolloutGuard(2, 0).reasonToWait(rollout("old", "drR"), 0))
+        assertThat(new RolloutGuard(2, false, 0).reasonToWait(rollout("old", "drR"), 0))
                 .isEmpty();
     }
 
     @Test
     void aChangeThatTheControllerHasNotRecordedCountsAsARollout() throws IOException {
-        assertThat(new RolloutGuard(2, 0).reasonToWait(read(set(8, "old", 3), "drR"), 0))
+        assertThat(new RolloutGuard(2, false, 0).reasonToWait(read(set(8, "old", 3), "drR"), 0))
                 .isPresent();
     }
 
@@ -88,7 +122,7 @@ class RolloutGuardTest {
 
     @Test
     void aServerThatNeverAnswersDelaysTheStopOnlyBriefly() {
-        RolloutGuard guard = new RolloutGuard(2, 0);
+        RolloutGuard guard = new RolloutGuard(2, false, 0);
 
         assertThatIOException().isThrownBy(() -> read(new Response(500, "", false, Optional.empty()), ""));
         assertThat(guard.reasonToWait(silence, SETTLE_NANOS - 1)).contains("no answer");
@@ -96,7 +130,7 @@ class RolloutGuardTest {
     }
 
     private static RolloutGuard holding(int ordinal, String pods) throws IOException {
-        RolloutGuard guard = new RolloutGuard(ordinal, 0);
+        RolloutGuard guard = new RolloutGuard(ordinal, false, 0);
         assertThat(guard.reasonToWait(rollout("new", pods), 0)).isPresent();
         return guard;
     }
