@@ -1,8 +1,25 @@
 # The defaults run the key-value example. values-ledger.yaml has what differs for the ledger.
 # Switches, durations and sizes are spelt as on the command line: off, 1h30m, 10GiB.
 
-# The number of members, at most 9. 0 stops the group and keeps its data.
+# The number of members, at most 9, or 100 with partitions. 0 stops the group and keeps its data.
 replicas: 3
+
+# Spreads the state over the pods. The program must take the options of kv for this; the ledger does not.
+partitions:
+  # The number of partitions, which never changes. 0 runs one group.
+  count: 0
+  # How many pods hold each partition. With fewer than 3, each restart interrupts some partitions.
+  copies: 3
+  # Whether the copies of a partition go to different zones. Needs Kubernetes 1.35, which gives each pod the label
+  # topology.kubernetes.io/zone of its node. The pods then insist on three zones, whatever spread.zones says. Install
+  # with three replicas and scale up later, because the lowest ordinals stay in a scale-down and must cover the zones.
+  zones: false
+  # How long a pod that is no longer wanted may take to give its copies away. It is part of the grace period. If pods
+  # stop earlier, partitions can lack a majority until you raise replicas again. A new value applies only to new pods.
+  drainSeconds: 3600
+  # Where Redis clients are redirected, such as "$(POD_IP):6379" or "$(POD).example.com:6379". Empty for the name of the
+  # pod, which only clients inside Kubernetes can resolve.
+  announce: ""
 
 # Whether empty pods may found a new, empty group. Set it to false after the first install.
 founding: true
@@ -54,7 +71,7 @@ storage:
 # Mutual TLS between the members and for the command consenso. Turn it on or off only while the group is stopped.
 tls:
   # A secret with ca.crt, tls.crt and tls.key. Empty for no TLS. The certificate needs the URIs consenso:admin and
-  # consenso:member:RELEASE-0 to consenso:member:RELEASE-8.
+  # consenso:member:RELEASE-0 to consenso:member:RELEASE-8, or with partitions one for each pod.
   secret: ""
   # With a name, cert-manager writes and renews that secret. An external issuer also needs its group and its kind.
   issuer: {name: "", kind: Issuer, group: ""}
@@ -76,6 +93,7 @@ backup:
 # the group is stopped, recover refuses another last entry, and restore refuses a volume with data.
 offline:
   # none; inspect: prints what recover would keep; recover: makes this member the only one; restore: fills an empty volume.
+  # Partitions have only restore.
   action: none
   # The number at the end of the name of the pod.
   ordinal: 0
@@ -83,6 +101,8 @@ offline:
   lastEntry: 0
   # For restore: the name of the backup, or "latest".
   backup: ""
+  # For a restore of partitions that do not fit on one volume: those for this one, such as "0-31". Empty for all.
+  only: ""
 
 # The resources of the backups and of the offline job.
 jobResources:

@@ -19,6 +19,23 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ hasKey .Values "rolloutWaitSeconds" | ternary .Values.rolloutWaitSeconds 86400 | list "rolloutWaitSeconds" | include "consenso.seconds" }}
 {{- end }}
 
+{{/* Gives the values of the partitions as JSON, with their defaults and in plain spellings. */}}
+{{- define "consenso.partitions" -}}
+{{- $given := .Values.partitions | default dict }}
+{{- dict
+  "count" (dig "count" 0 $given)
+  "copies" (dig "copies" 3 $given)
+  "zones" (dig "zones" false $given | list "partitions.zones" | include "consenso.isOn" | eq "true")
+  "drainSeconds" (dig "drainSeconds" 3600 $given | list "partitions.drainSeconds" | include "consenso.seconds")
+  "announce" (dig "announce" "" $given)
+  "only" (dig "only" "" .Values.offline | toString)
+  | toJson }}
+{{- end }}
+
+{{- define "consenso.replicasMax" -}}
+{{ if (include "consenso.partitions" . | fromJson).count }}100{{ else }}9{{ end }}
+{{- end }}
+
 {{- define "consenso.founding" -}}
 {{ include "consenso.isOn" (list "founding" .Values.founding) }}
 {{- end }}

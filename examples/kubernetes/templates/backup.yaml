@@ -12,7 +12,7 @@ spec: {{- include "consenso.claim" .Values.backup | nindent 2 }}
 {{- $deadline := include "consenso.seconds" (list "backup.deadlineSeconds" .Values.backup.deadlineSeconds) }}
 {{- if eq $deadline "0" }}{{ fail "backup.deadlineSeconds must be at least 1" }}{{ end }}
 {{- $members := list }}
-{{- range until (max 1 .Values.replicas | int) }}
+{{- range until (max 1 .Values.replicas | min 9 | int) }}
   {{- $members = append $members (printf "%s-%d.%s:7000" $.Release.Name . (include "consenso.domain" $)) }}
 {{- end }}
 apiVersion: batch/v1

@@ -13,7 +13,7 @@ spec:
   usages: [digital signature, server auth, client auth]
   uris:
     - consenso:admin
-    {{- range until 9 }}
+    {{- range include "consenso.replicasMax" . | int | until }}
     - consenso:member:{{ $.Release.Name }}-{{ . }}
     {{- end }}
 {{- end }}

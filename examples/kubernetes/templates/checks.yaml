@@ -6,6 +6,10 @@
 {{- if has .Release.Name (list "y" "n" "yes" "no" "on" "off" "true" "false" "null") }}
   {{- fail (printf "the name of the release cannot be %s, which YAML does not read as a text" .Release.Name) }}
 {{- end }}
+{{- $isPartitioned := (include "consenso.partitions" . | fromJson).count }}
+{{- if and (not $isPartitioned) (or (gt (int .Values.replicas) 9) (gt (int $offline.ordinal) 8)) }}
+  {{- fail "one group has at most 9 replicas, and offline.ordinal is at most 8. Only partitions can have more" }}
+{{- end }}
 {{- with .Values.tls.issuer }}
   {{- if and (eq (.group | default "cert-manager.io") "cert-manager.io") (not (has .kind (list "Issuer" "ClusterIssuer"))) }}
     {{- fail (printf "tls.issuer.kind is Issuer or ClusterIssuer. For %s, also set tls.issuer.group" .kind) }}
@@ -46,7 +50,7 @@
       {{- $exposed = $name }}
     {{- end }}
   {{- end }}
-  {{- if and $exposed (eq (sub $running (len $down)) (add1 (div $running 2))) }}
+  {{- if and $exposed (or $isPartitioned (eq (sub $running (len $down)) (add1 (div $running 2)))) }}
     {{- fail (printf "this upgrade would stop %s, which the majority needs. First make %s ready. To accept the outage, set rolloutWaitSeconds=0" $exposed (join " or " $down)) }}
   {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- /* This also holds for partitions: any two pods may share one, and a pod is ready once its copies have caught up. */ -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

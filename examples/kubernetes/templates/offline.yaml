@@ -50,7 +50,11 @@ spec:
             - sh
             - -c
             - |
-              {{- .Files.Get "scripts/offline.sh" | trim | nindent 14 }}
+              {{- $script := .Files.Get "scripts/offline.sh" | trim }}
+              {{- with (include "consenso.partitions" . | fromJson).only }}
+                {{- $script = replace "consenso restore " (printf "consenso restore --only=%s " .) $script }}
+              {{- end }}
+              {{- $script | nindent 14 }}
           env:
             - {name: ACTION, value: {{ $offline.action }}}
             - {name: POD, value: {{ $pod }}}

@@ -19,7 +19,7 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     resourceNames:
-      {{- range until 9 }}
+      {{- range include "consenso.replicasMax" . | int | until }}
       - {{ $.Release.Name }}-{{ . }}
       {{- end }}
     verbs: [get]

@@ -1,8 +1,18 @@
+{{- $partitions := include "consenso.partitions" . | fromJson -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}
   labels: {{- include "consenso.labels" . | nindent 4 }}
+  {{- if $partitions.count }}
+  # The checks of the next upgrade read these.
+  annotations:
+    consenso.io/partitions: "{{ int $partitions.count }}"
+    {{- if not .Values.replicas }}
+    {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+    consenso.io/stopped-replicas: "{{ dig "spec" "replicas" 0 $live | default (dig "metadata" "annotations" "consenso.io/stopped-replicas" 0 $live) }}"
+    {{- end }}
+  {{- end }}
 spec:
   # The pods read this number from the API. It must not appear in their template, or scaling would restart them.
   replicas: {{ .Values.replicas }}
@@ -25,16 +35,37 @@ spec:
       {{- include "consenso.pod" . | nindent 6 }}
       serviceAccountName: {{ .Release.Name }}
       # After the hook preStop, a member that is no longer wanted waits up to 20 s for its removal, and closes its storage.
-      terminationGracePeriodSeconds: {{ add (include "consenso.rolloutWait" .) 60 }}
+      {{- if $partitions.count }}
+      # With partitions, it waits until its copies have moved. Its name and its address stay valid meanwhile.
+      {{- end }}
+      terminationGracePeriodSeconds: {{ add (include "consenso.rolloutWait" .) (empty $partitions.count | ternary 0 $partitions.drainSeconds) 60 }}
       topologySpreadConstraints:
         {{- range $key, $rule := dict "topology.kubernetes.io/zone" .Values.spread.zones "kubernetes.io/hostname" .Values.spread.nodes }}
         - topologyKey: {{ $key }}
+          {{- if and $partitions.zones (hasSuffix "/zone" $key) }}
+          whenUnsatisfiable: DoNotSchedule
+          minDomains: {{ min 3 $partitions.copies }}
+          {{- else }}
           whenUnsatisfiable: {{ $rule }}
+          {{- end }}
           maxSkew: 1
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels: {{- include "consenso.members" $ | nindent 14 }}
         {{- end }}
+      {{- $zone := "{name: ZONE, valueFrom: {fieldRef: {fieldPath: \"metadata.labels['topology.kubernetes.io/zone']\"}}}" }}
+      {{- if $partitions.zones }}
+      # A member takes an empty zone as none, so the copies would silently ignore the zones.
+      initContainers:
+        - name: zone
+          {{- include "consenso.container" . | nindent 10 }}
+          command:
+            - sh
+            - -c
+            - ': "${ZONE:?this pod has no label topology.kubernetes.io/zone; enable the admission plugin PodTopologyLabels, or set partitions.zones=false}"'
+          env: [{{ $zone }}]
+          resources: {{ toJson .Values.resources }}
+      {{- end }}
       containers:
         - name: member
           {{- include "consenso.container" . | nindent 10 }}
@@ -55,11 +86,28 @@ spec:
             {{- if not (include "consenso.founding" .) }}
             - --no-founding
             {{- end }}
+            {{- if $partitions.count }}
+            - --partitions={{ int $partitions.count }}
+            - --copies={{ int $partitions.copies }}
+            - --drain-timeout={{ $partitions.drainSeconds }}s
+            {{- end }}
+            {{- if $partitions.zones }}
+            - --zone=$(ZONE)
+            {{- end }}
+            {{- with $partitions.announce }}
+            - {{ printf "--announce=%s" . | quote }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- if $partitions.announce }}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            {{- end }}
+            {{- if $partitions.zones }}
+            - {{ $zone }}
+            {{- end }}
             - {name: JDK_JAVA_OPTIONS, value: {{ .Values.javaOptions | default "" | quote }}}
             - {name: CONSENSO_AT, value: "127.0.0.1:7000"}
             {{- include "consenso.env" . | nindent 12 }}
@@ -84,7 +132,7 @@ spec:
                   - >-
                     unset JDK_JAVA_OPTIONS;
                     java -XX:SharedArchiveFile=/app/app.jsa -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx32m
-                    -cp /app/app.jar io.consenso.kubernetes.RolloutGuard "$POD" 2>&1 | cat >> /proc/1/fd/1
+                    -cp /app/app.jar io.consenso.kubernetes.RolloutGuard "$POD"{{ if $partitions.count }} --partitions{{ end }} 2>&1 | cat >> /proc/1/fd/1
           {{- end }}
           # A large state may take minutes to load. A process that hangs does not get the grace period of a rollout.
           startupProbe:
