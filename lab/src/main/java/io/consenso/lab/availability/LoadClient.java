@@ -3,6 +3,7 @@
 package io.consenso.lab.availability;
 
 import io.consenso.client.Client;
+import io.consenso.partitions.PartitionClient;
 import io.consenso.testkit.history.Operation.Kind;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
@@ -16,31 +17,34 @@ final class LoadClient implements AutoCloseable {
     private static final int READ_EVERY = 4;
 
     private final NettyTransport transport;
-    private final Client client;
+    private final LoadTarget target;
     private final CountDownLatch stop = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    LoadClient(NettyOptions network, String group) throws IOException {
+    /** @param partitions 0 for one group */
+    LoadClient(NettyOptions network, String name, int partitions) throws IOException {
         transport = NettyTransport.bind(network);
-        client = Client.open(transport, group);
+        target = partitions == 0
+                ? new LoadTarget.OneGroup(Client.open(transport, name))
+                : new LoadTarget.AllPartitions(PartitionClient.open(transport, name), partitions);
     }
 
-    Client client() {
-        return client;
+    LoadTarget target() {
+        return target;
     }
 
     /** @param pause the time between a result and the next request */
-    void start(int number, Round round, Duration pause) {
+    void start(int number, Rounds round, Duration pause) {
         Thread thread = new Thread(() -> run(number, round, pause), "load-" + number);
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void run(int number, Round round, Duration pause) {
+    private void run(int number, Rounds round, Duration pause) {
         try {
             int steps = 0;
             do {
-                round.step(number, client, ++steps % READ_EVERY == 0 ? Kind.QUERY : Kind.COMMAND);
+                round.step(number, target.groups(), ++steps % READ_EVERY == 0 ? Kind.QUERY : Kind.COMMAND);
             } while (!stop.await(pause.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -63,7 +67,7 @@ final class LoadClient implements AutoCloseable {
     public void close() {
         stop();
         try (transport) {
-            client.close();
+            target.close();
         }
     }
 }

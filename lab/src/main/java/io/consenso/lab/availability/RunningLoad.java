@@ -5,11 +5,7 @@ package io.consenso.lab.availability;
 import static io.consenso.lab.Checks.require;
 
 import io.consenso.ConsensusException;
-import io.consenso.Membership;
-import io.consenso.PeerId;
-import io.consenso.client.Admin;
-import io.consenso.client.Client;
-import io.consenso.client.MemberStatus;
+import io.consenso.GroupCalls;
 import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,14 +30,24 @@ final class RunningLoad implements AutoCloseable {
     private final List<LoadClient> clients = new ArrayList<>();
 
     /** The earlier histories, with what has survived of each. */
-    private final Map<Round, Map<String, List<Long>>> survivors = new LinkedHashMap<>();
+    private final Map<Rounds, List<Map<String, List<Long>>>> survivors = new LinkedHashMap<>();
 
-    private Round round;
+    private Rounds round;
     private String event = "";
     private long eventNanos;
 
-    /** @param timeout how long a command waits for the group */
-    record Settings(NettyOptions network, String group, Lists lists, int clients, Duration pause, Duration timeout) {}
+    /**
+     * @param partitions 0 for one group
+     * @param timeout how long a command waits for the group
+     */
+    record Settings(
+            NettyOptions network,
+            String group,
+            int partitions,
+            Lists lists,
+            int clients,
+            Duration pause,
+            Duration timeout) {}
 
     private interface Attempt<T> {
         T get() throws ExecutionException, InterruptedException;
@@ -49,7 +55,11 @@ final class RunningLoad implements AutoCloseable {
 
     RunningLoad(Settings settings) {
         this.settings = settings;
-        round = new Round(settings.lists(), acknowledgements);
+        round = newRound();
+    }
+
+    private Rounds newRound() {
+        return new Rounds(Math.max(1, settings.partitions()), settings.lists(), acknowledgements);
     }
 
     void start() throws IOException {
@@ -61,7 +71,7 @@ final class RunningLoad implements AutoCloseable {
     }
 
     private LoadClient open() throws IOException {
-        return new LoadClient(settings.network(), settings.group());
+        return new LoadClient(settings.network(), settings.group(), settings.partitions());
     }
 
     String await() throws InterruptedException {
@@ -112,29 +122,15 @@ final class RunningLoad implements AutoCloseable {
     String members(long count) throws InterruptedException {
         long began = System.nanoTime();
         await();
-        Set<Long> writes = round.acknowledged();
+        List<Set<Long>> writes = round.acknowledged();
         long index =
-                clients.stream().mapToLong(each -> each.client().index()).max().orElseThrow();
-        retry(() -> requireMembers(count, index));
+                clients.stream().mapToLong(each -> each.target().index()).max().orElseThrow();
+        retry(() -> {
+            clients.get(0).target().requireMembers(count, index);
+            return count;
+        });
         round.replicated(writes);
         return "ms=" + millis(System.nanoTime() - began);
-    }
-
-    private Membership requireMembers(long count, long index) throws ExecutionException, InterruptedException {
-        Admin admin = clients.get(0).client().admin();
-        Membership members = admin.members().get();
-        if (members.voters().size() != count || members.change().isPresent()) {
-            throw new ExecutionException("the members are " + members, null);
-        }
-        for (PeerId voter : members.voters()) {
-            MemberStatus status = admin.status(voter, Duration.ofSeconds(1)).get();
-            if (!status.health().isReady()
-                    || status.appliedIndex() < index
-                    || !status.membership().equals(members)) {
-                throw new ExecutionException("a member is behind index " + index + " or not ready: " + status, null);
-            }
-        }
-        return members;
     }
 
     /** The running clients stay with their history. Only a new one would use a second group. */
@@ -157,14 +153,16 @@ final class RunningLoad implements AutoCloseable {
             client.awaitStopped();
         }
         clients.clear();
-        Round old = round;
+        Rounds old = round;
         try (LoadClient reader = open()) {
-            Map<String, List<Long>> content = retry(() -> old.read(reader.client()));
+            List<Map<String, List<Long>>> content =
+                    retry(() -> old.read(reader.target().groups()));
             survivors.put(old, content);
             int missing = old.check(content);
-            return "kept=" + (old.acknowledged().size() - missing) + " missing=" + missing;
+            int acknowledged = old.acknowledged().stream().mapToInt(Set::size).sum();
+            return "kept=" + (acknowledged - missing) + " missing=" + missing;
         } finally {
-            round = new Round(settings.lists(), acknowledgements);
+            round = newRound();
             start();
         }
     }
@@ -177,9 +175,9 @@ final class RunningLoad implements AutoCloseable {
         for (LoadClient client : clients) {
             client.awaitStopped();
         }
-        Client reader = clients.get(0).client();
+        List<GroupCalls> reader = clients.get(0).target().groups();
         round.check(retry(() -> round.read(reader)));
-        for (Map.Entry<Round, Map<String, List<Long>>> old : survivors.entrySet()) {
+        for (Map.Entry<Rounds, List<Map<String, List<Long>>>> old : survivors.entrySet()) {
             require(
                     retry(() -> old.getKey().read(reader)).equals(old.getValue()),
                     "what has survived a recovery has changed since");

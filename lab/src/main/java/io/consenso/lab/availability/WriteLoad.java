@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
             "  begin NAME     begins an event",
             "  end            awaits a write; prints the event's longest time without one",
             "  since MILLIS   prints the time from this Unix time to the next write",
-            "  members N      waits until N voters are ready and have all writes so far",
+            "  members N      waits until N voters are ready and have all writes so far,",
+            "                 or until the partitions are settled on N nodes",
             "  lost SECONDS   the majority is lost; any answer until 'recovered' is wrong",
             "  recovered      continues with the new history; the last writes may be",
             "                 missing, but none from before the last 'members'"
@@ -47,6 +48,9 @@ public final class WriteLoad implements Callable<Integer> {
 
     @Option(names = "--example", required = true, description = "kv or ledger.")
     private String example;
+
+    @Option(names = "--partitions", description = "The number of partitions of kv; 0, the default, for one group.")
+    private int partitions;
 
     @Option(names = "--at", required = true, description = "Addresses of nodes: host:port,host:port.")
     private String at;
@@ -106,9 +110,13 @@ public final class WriteLoad implements Callable<Integer> {
             network.tls(TlsOptions.in(tls));
         }
         boolean isKv = group.equals("kv");
+        if (partitions < 0 || (partitions > 0 && !isKv)) {
+            throw new IllegalArgumentException("--partitions is from 0, and only for kv");
+        }
         return new RunningLoad.Settings(
                 (isKv ? network.cluster(group) : network).build(),
                 group,
+                partitions,
                 isKv ? new KvLists() : new LedgerLists(),
                 clients,
                 Duration.ofMillis(pauseMillis),
