@@ -4,6 +4,7 @@ package io.consenso.autopilot;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.Standing;
 import io.consenso.Status;
 import io.consenso.runtime.Node;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * steps. These times hold for the default interval.
  *
  * <p>While nothing changes, the autopilot rests. The resting autopilots of a node share one timer, and one question to each
- * other process per interval.
+ * other process per interval. If hundreds are awake, they take turns, and each reacts later.
  *
  * <p>Thread-safe.
  */
@@ -68,7 +70,7 @@ public final class Autopilot implements AutoCloseable {
     private volatile Optional<Departure> departure = Optional.empty();
 
     /** The result of the last {@link #look}. */
-    private volatile @Nullable Local seen;
+    private final AtomicReference<@Nullable Local> seen = new AtomicReference<>();
 
     /** What this process knows without its peers. */
     private record Local(Report report, Wanted wanted, Membership members, Optional<PeerId> leader) {}
@@ -161,9 +163,13 @@ public final class Autopilot implements AutoCloseable {
         boolean stopsSoon = departure.filter(Departure::stopsSoon).isPresent();
         Report report = Report.of(replica, status, wanted, refusal, stopsSoon);
         Local local = new Local(report, wanted, status.membership(), status.leader());
-        if (!local.equals(seen)) {
-            seen = local;
+        Local before = seen.getAndSet(local);
+        if (before == null || !before.report().equals(report)) {
             watch.channel().changes().add(replica.group());
+            rounds.onNews();
+        } else if (!before.wanted().equals(wanted)
+                || !before.members().equals(local.members())
+                || !before.leader().equals(local.leader())) {
             rounds.onNews();
         }
         return local;
@@ -246,6 +252,9 @@ public final class Autopilot implements AutoCloseable {
         /** Empty if the last round could not decide. */
         private Optional<List<Step>> decided = Optional.empty();
 
+        /** The report at the last question. */
+        private @Nullable Report told;
+
         @Override
         public Situation observe() {
             long nowNanos = host.nanoTime();
@@ -271,6 +280,39 @@ public final class Autopilot implements AutoCloseable {
         @Override
         public boolean isAnswered() {
             return survey.isAnswered();
+        }
+
+        @Override
+        public boolean isUrgent(Situation now) {
+            return leads() || isEnteringOrLeaving(now) || !now.own().equals(told);
+        }
+
+        private boolean leads() {
+            return Objects.requireNonNull(observed).role() == Role.LEADER;
+        }
+
+        private boolean isEnteringOrLeaving(Situation now) {
+            return now.own().phase() != Standing.Phase.MEMBER || departure.isPresent();
+        }
+
+        @Override
+        public boolean expectsChange(Situation now) {
+            Report own = now.own();
+            return isEnteringOrLeaving(now)
+                    || (Objects.requireNonNull(observed).leader().isPresent()
+                            && (!own.health().isReady() || own.membersIndex() == 0));
+        }
+
+        @Override
+        public Turns turns(Situation now) {
+            return watch.turns(isEnteringOrLeaving(now) || (leads() && hasStepAhead(now)));
+        }
+
+        private boolean hasStepAhead(Situation now) {
+            Set<PeerId> wanted = now.wanted().members().keySet();
+            return now.members().change().isPresent()
+                    || (!wanted.isEmpty() && !wanted.equals(now.members().voters()))
+                    || decided.orElse(List.of()).stream().anyMatch(Step.Change.class::isInstance);
         }
 
         @Override
@@ -308,7 +350,8 @@ public final class Autopilot implements AutoCloseable {
         @Override
         public void ask(Situation now) {
             Set<PeerId> peers = contacts(now);
-            resting.follow(now, peers, host.nanoTime());
+            told = now.own();
+            resting.follow(peers, host.nanoTime());
             survey.ask(peers, watch::isOverloaded, host.nanoTime());
         }
 
@@ -322,6 +365,11 @@ public final class Autopilot implements AutoCloseable {
         @Override
         public void wake() {
             resting.end();
+        }
+
+        @Override
+        public void resume(long waitedNanos) {
+            resting.excuse(waitedNanos);
         }
     }
 }

@@ -33,6 +33,11 @@ final class NodeWatch {
     /** The questions of fewer groups overload no peer. */
     private static final int GROUPS_UNTHROTTLED_MAX = 32;
 
+    private static final int WORKING_TURNS = 256;
+    private static final int WATCHING_TURNS = 128;
+
+    private final Turns working = new Turns(WORKING_TURNS);
+    private final Turns watching = new Turns(WATCHING_TURNS);
     private final NodeChannel channel;
     private final Host host;
     private final Host.Lane lane;
@@ -86,6 +91,11 @@ final class NodeWatch {
         return channel;
     }
 
+    /** Autopilots that have work do not wait behind those that only watch their groups. */
+    Turns turns(boolean hasWork) {
+        return hasWork ? working : watching;
+    }
+
     void add(Watched autopilot) {
         all.add(autopilot);
         if (isStarted.compareAndSet(false, true)) {
@@ -130,6 +140,8 @@ final class NodeWatch {
 
     private void tick() {
         long nowNanos = host.nanoTime();
+        working.renew();
+        watching.renew();
         silenced(nowNanos).forEach(this::wakeAll);
         questions(nowNanos).forEach(channel::send);
         sources.readAll();

@@ -24,8 +24,8 @@ final class Resting {
     private Set<PeerId> polled = Set.of();
     private Set<PeerId> answering = Set.of();
 
-    /** Since when the same peers are polled, and the same ones answer. */
-    private long sameSinceNanos;
+    private long polledSinceNanos;
+    private long answeringSinceNanos;
 
     Resting(NodeWatch watch, NodeWatch.Watched watched, Survey survey, AutopilotOptions options) {
         this.watch = watch;
@@ -35,16 +35,13 @@ final class Resting {
     }
 
     /** Call it before each question to these peers. */
-    void follow(Situation now, Set<PeerId> peers, long nowNanos) {
+    void follow(Set<PeerId> peers, long nowNanos) {
         Set<PeerId> pollable = watch.channel().isSubscribed() ? survey.answeringPolls(peers) : Set.of();
-        if (!peers.equals(contacts)
-                || !pollable.equals(polled)
-                || !now.answers().keySet().equals(answering)) {
+        if (!peers.equals(contacts) || !pollable.equals(polled)) {
             watch.follow(watched, pollable);
             contacts = peers;
             polled = pollable;
-            answering = Set.copyOf(now.answers().keySet());
-            sameSinceNanos = nowNanos;
+            polledSinceNanos = nowNanos;
         }
     }
 
@@ -54,12 +51,15 @@ final class Resting {
      * @param steps what it has decided in this situation
      */
     boolean tryBegin(Situation now, List<Step> steps, long newsAtNanos, long nowNanos) {
-        long calmNanos = Math.min(nowNanos - newsAtNanos, nowNanos - sameSinceNanos);
+        if (!now.answers().keySet().equals(answering)) {
+            answering = Set.copyOf(now.answers().keySet());
+            answeringSinceNanos = nowNanos;
+        }
+        long calmNanos = Math.min(nowNanos - newsAtNanos, nowNanos - polledSinceNanos);
         boolean isWatched = polled.equals(contacts)
-                && now.answers().keySet().equals(answering)
                 && now.answers().values().stream().allMatch(answer -> nowNanos - answer.askedAtNanos() < calmNanos)
                 && contacts.stream().allMatch(peer -> watch.isAnswering(peer) == answering.contains(peer));
-        boolean mayRest = isWatched && now.own().phase() == Phase.MEMBER && isFinal(steps, calmNanos);
+        boolean mayRest = isWatched && now.own().phase() == Phase.MEMBER && isFinal(steps, Math.min(calmNanos, nowNanos - answeringSinceNanos));
         if (mayRest) {
             survey.forgetAllBut(answering);
         }
@@ -69,8 +69,16 @@ final class Resting {
     /** The mere passing of time can end a wait. */
     private boolean isFinal(List<Step> steps, long calmNanos) {
         return steps.equals(List.of(new Step.Rest()))
-                ? calmNanos >= options.settleNanos()
-                : calmNanos >= options.patienceNanos() && steps.stream().allMatch(Step.Wait.class::isInstance);
+                || (calmNanos >= options.patienceNanos() && steps.stream().allMatch(Step.Wait.class::isInstance));
+    }
+
+    /** A wait for a turn is no silence of a peer, unless its process has stopped answering the polls. */
+    void excuse(long waitedNanos) {
+        for (PeerId peer : contacts) {
+            if (!polled.contains(peer) || watch.isAnswering(peer)) {
+                survey.excuse(peer, waitedNanos);
+            }
+        }
     }
 
     void end() {

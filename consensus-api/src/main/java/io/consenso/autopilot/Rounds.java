@@ -9,9 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Tells an autopilot when to ask its peers, when to decide, and when to rest.
  *
- * <p>It asks and decides once per interval. <em>News</em> is any sign that this process or a peer has changed. After news,
- * it asks at once, and decides as soon as all have answered. Without news for some time, it may rest: it then has no timer
- * and sends no question until the next news. The {@link NodeWatch} makes sure that each change becomes news.
+ * <p>It asks and decides once per interval. <em>News</em> is any sign that this process or a peer has changed. After urgent
+ * news, it asks at once, and decides as soon as all have answered. Without news, it may rest: it then has no timer and
+ * sends no question until the next news. The {@link NodeWatch} makes sure that each change becomes news.
+ *
+ * <p>Each question needs one of the {@link Turns} of the process. Without one, the autopilot has no timer, and decides
+ * nothing.
  *
  * <p>The methods are thread-safe. The rounds run on the lane.
  */
@@ -28,6 +31,9 @@ final class Rounds {
     private final long pauseNanos;
     private final Work work;
     private final AtomicBoolean hasNews = new AtomicBoolean();
+    private final AtomicBoolean hasNewAnswer = new AtomicBoolean();
+    private final AtomicBoolean hasTurn = new AtomicBoolean();
+    private final Runnable onTurn = this::onTurn;
     private final AtomicBoolean isQueued = new AtomicBoolean();
 
     /** Whether the last news has not led to a decision yet. */
@@ -35,7 +41,9 @@ final class Rounds {
 
     // Lane only.
     private boolean isResting;
+    private OptionalLong waitsSinceNanos = OptionalLong.empty();
     private boolean mustAsk;
+    private boolean looksSoon;
     private long newsAtNanos;
     private long askedAtNanos;
     private long tickAtNanos;
@@ -49,6 +57,14 @@ final class Rounds {
         /** Returns whether all peers have answered the last question. */
         boolean isAnswered();
 
+        /** Returns whether this process may take a step, or has something to tell a peer that may. */
+        boolean isUrgent(Situation now);
+
+        /** Returns whether this replica is about to change without an event, as when a new member becomes ready. */
+        boolean expectsChange(Situation now);
+
+        Turns turns(Situation now);
+
         void decide(Situation now);
 
         void ask(Situation now);
@@ -57,6 +73,9 @@ final class Rounds {
         boolean tryRest(Situation now, long newsAtNanos);
 
         void wake();
+
+        /** Called after a wait for a turn. */
+        void resume(long waitedNanos);
     }
 
     Rounds(String name, Host host, Host.Lane lane, AutopilotOptions options, Work work) {
@@ -84,6 +103,17 @@ final class Rounds {
         }
     }
 
+    /** Reports an answer that differs from the previous one. It needs a decision, but no further question. */
+    void onNewAnswer() {
+        hasNewAnswer.set(true);
+        queue();
+    }
+
+    private void onTurn() {
+        hasTurn.set(true);
+        queue();
+    }
+
     private void queue() {
         if (isQueued.compareAndSet(false, true)) {
             try {
@@ -105,47 +135,86 @@ final class Rounds {
         try {
             hasRun = Repetition.attempt(name, this::round);
         } finally {
-            if (!isResting) {
+            if (!isResting && (waitsSinceNanos.isEmpty() || !hasRun)) {
                 setTimer(hasRun ? delayNanos() : intervalNanos);
             }
         }
     }
 
     private void round() {
+        boolean isAnswerNew = hasNewAnswer.getAndSet(false);
+        if (isResting && isAnswerNew) {
+            hasNews.set(true);
+        }
         if (isResting && !hasNews.get()) {
             return;
         }
         boolean wakes = isResting;
         if (wakes) {
             isResting = false;
-            tickAtNanos = host.nanoTime() + intervalNanos;
             work.wake();
         }
         Situation now = work.observe();
         long nowNanos = host.nanoTime();
+        isUndecided |= isAnswerNew;
         if (hasNews.getAndSet(false)) {
             newsAtNanos = nowNanos;
             mustAsk = true;
             isUndecided = true;
         }
-        boolean isTick = nowNanos - tickAtNanos >= 0;
-        if (isTick) {
-            tickAtNanos = nowNanos + intervalNanos;
-            if (nowNanos - newsAtNanos >= intervalNanos) {
-                isUndecided = false;
-            }
-            work.decide(now);
-            isResting = work.tryRest(now, newsAtNanos);
-        } else if (isUndecided && !mustAsk && work.isAnswered()) {
+        boolean isUrgent = work.isUrgent(now);
+        if (wakes || waitsSinceNanos.isPresent()) {
+            askInTurn(now, nowNanos);
+        } else if (nowNanos - tickAtNanos >= 0) {
+            tick(now, nowNanos);
+        } else if (isUrgent) {
+            hurry(now, nowNanos);
+        }
+        isUndecided &= isUrgent && waitsSinceNanos.isEmpty();
+        looksSoon = (isUrgent && mustAsk) || work.expectsChange(now);
+    }
+
+    private void tick(Situation now, long nowNanos) {
+        tickAtNanos = nowNanos + intervalNanos;
+        if (nowNanos - newsAtNanos >= intervalNanos) {
+            isUndecided = false;
+        }
+        work.decide(now);
+        isResting = work.tryRest(now, newsAtNanos);
+        if (!isResting) {
+            askInTurn(now, nowNanos);
+        }
+    }
+
+    private void hurry(Situation now, long nowNanos) {
+        if (isUndecided && !mustAsk && work.isAnswered()) {
             isUndecided = false;
             // The last answer may have arrived a moment ago.
             work.decide(work.observe());
+        } else if (mustAsk && mayAskEarly(nowNanos) && work.turns(now).tryTake()) {
+            ask(now, nowNanos);
         }
-        if (!isResting && (isTick || wakes || (mustAsk && mayAskEarly(nowNanos)))) {
-            mustAsk = false;
-            askedAtNanos = nowNanos;
-            work.ask(now);
+    }
+
+    /** The next decision by the clock comes an interval after the question. */
+    private void askInTurn(Situation now, long nowNanos) {
+        Turns turns = work.turns(now);
+        if (hasTurn.getAndSet(false) || turns.tryTake()) {
+            waitsSinceNanos.ifPresent(since -> work.resume(nowNanos - since));
+            isUndecided |= waitsSinceNanos.isPresent();
+            waitsSinceNanos = OptionalLong.empty();
+            tickAtNanos = nowNanos + intervalNanos;
+            ask(now, nowNanos);
+        } else {
+            turns.await(onTurn);
+            waitsSinceNanos = OptionalLong.of(waitsSinceNanos.orElse(nowNanos));
         }
+    }
+
+    private void ask(Situation now, long nowNanos) {
+        mustAsk = false;
+        askedAtNanos = nowNanos;
+        work.ask(now);
     }
 
     /** Further questions would only add to the load of a peer that is late. */
@@ -153,11 +222,10 @@ final class Rounds {
         return nowNanos - askedAtNanos >= pauseNanos && work.isAnswered();
     }
 
-    /** One change is often followed by another without an event, as when a new member becomes ready. */
     private long delayNanos() {
         long nowNanos = host.nanoTime();
         long untilTick = Math.max(DELAY_NANOS_MIN, tickAtNanos - nowNanos);
-        return Math.min(untilTick, Math.max(pauseNanos, nowNanos - newsAtNanos));
+        return looksSoon ? Math.min(untilTick, Math.max(pauseNanos, nowNanos - newsAtNanos)) : untilTick;
     }
 
     private void setTimer(long delayNanos) {

@@ -52,7 +52,7 @@ final class Survey implements Transport.Receiver {
     /** When each peer last asked. */
     private final Map<PeerId, Long> askers = new TreeMap<>();
 
-    /** The last poll that each peer answered before the end of a rest. */
+    /** When each peer counts as heard, after a time without questions. */
     private final Map<PeerId, Long> expected = new TreeMap<>();
 
     private final Set<PeerId> onReserved = new HashSet<>();
@@ -139,7 +139,7 @@ final class Survey implements Transport.Receiver {
             if (report.hasGroup() && firstWithGroup().isEmpty() && own.get().phase() != Phase.FOUNDING) {
                 meetGroup(from);
             }
-            boolean isNews = note(from, inquiry, report);
+            Runnable tell = note(from, inquiry, report);
             if (!inquiry.getAnswer()) {
                 noteChannel(from, isReserved);
                 transport.send(
@@ -147,11 +147,7 @@ final class Survey implements Transport.Receiver {
                         from,
                         frame(inquiry.toBuilder().setAnswer(true)));
             }
-            if (isNews) {
-                rounds.onNews();
-            } else if (inquiry.getAnswer()) {
-                rounds.onAnswer();
-            }
+            tell.run();
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             logOnce(from, e);
         }
@@ -170,21 +166,27 @@ final class Survey implements Transport.Receiver {
         firstWithGroup = firstWithGroup.or(() -> Optional.of(from));
     }
 
-    /** Returns whether a peer that is asked says something else than in its last answer. */
-    private synchronized boolean note(PeerId from, Inquiry inquiry, Report report) {
+    /** Returns what tells the rounds whether a peer that is asked says something else than in its last answer. */
+    private synchronized Runnable note(PeerId from, Inquiry inquiry, Report report) {
         boolean hasRoom = askers.size() < WantedReader.MEMBERS_MAX || askers.containsKey(from);
         if (!inquiry.getAnswer() && report.standing().founders().isPresent() && hasRoom) {
             askers.put(from, host.nanoTime());
         }
         Answer known = answers.get(from);
         if (!asked.contains(from) || (inquiry.getAnswer() && !isNewer(inquiry, known))) {
-            return false;
+            return () -> {};
         }
         if (inquiry.getAnswer()) {
             answers.put(from, new Answer(report, inquiry.getAskedAtNanos()));
         }
         boolean isOtherBuild = inquiry.getAnswersPolls() ? pollable.add(from) : pollable.remove(from);
-        return isOtherBuild || known == null || !known.report().saysTheSameAs(report);
+        boolean isSame = known != null && known.report().saysTheSameAs(report);
+        if (isOtherBuild || (!isSame && !inquiry.getAnswer())) {
+            return rounds::onNews;
+        } else if (!isSame) {
+            return rounds::onNewAnswer;
+        }
+        return inquiry.getAnswer() ? rounds::onAnswer : () -> {};
     }
 
     private boolean isNewer(Inquiry answer, @Nullable Answer known) {
@@ -221,9 +223,24 @@ final class Survey implements Transport.Receiver {
         expected.put(peer, polledAtNanos);
     }
 
+    /** Takes a time in which the peer was not asked from its silence. */
+    synchronized void excuse(PeerId peer, long nanos) {
+        Answer answer = answers.get(peer);
+        if (answer != null) {
+            expected.merge(peer, answer.askedAtNanos(), (one, other) -> one - other > 0 ? one : other);
+        }
+        expected.computeIfPresent(peer, (same, heardAtNanos) -> heardAtNanos + nanos);
+    }
+
     /** Returns whether all peers have answered the last question. */
     synchronized boolean isAnswered() {
-        return answersSince(askedAtNanos).keySet().containsAll(asked);
+        for (PeerId peer : asked) {
+            Answer answer = answers.get(peer);
+            if (answer == null || answer.askedAtNanos() - askedAtNanos < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Makes any frame of the other peers news. */

@@ -22,6 +22,8 @@ import io.consenso.tests.runtime.fixture.HookedMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -91,6 +93,41 @@ class AutopilotRestingTest extends PilotedTest {
         // In each of 20 intervals, each of three nodes reads once, asks two peers and answers them.
         assertThat(simulation.network().sent() - before).isBetween(19L * 12, 21L * 12);
         assertThat(reads.get()).isBetween(19 * 3, 21 * 3);
+    }
+
+    @Test
+    @Tag("long")
+    void hundredsOfGroupsTakeTurnsAndComeToRest() {
+        piloted(3, 1, 1, 2, 3);
+        List<SimulatedCluster<?>> groups = new ArrayList<>(List.of(cluster));
+        for (int i = 1; i < 300; i++) {
+            groups.add(further("g" + i));
+        }
+        boot(1, 2, 3);
+        run(30_000);
+        AtomicInteger frames = new AtomicInteger();
+        simulation.network().filter((from, to, group, frame) -> {
+            if (group.startsWith("autopilot/") && !group.equals(AutopilotChannel.OF_NODES) && to.equals(n(2))) {
+                frames.incrementAndGet();
+            }
+            return Verdict.DELIVER;
+        });
+
+        cluster.crash(n(3));
+        run(4_000);
+        frames.set(0);
+        run(5_000);
+        // In each interval, n1 asks for 128 groups, and answers for as many.
+        assertThat(frames.get()).isBetween(9 * 256, 11 * 256);
+        assertThat(groups)
+                .allMatch(group -> group.replica(n(1)).orElseThrow().advice().orElse("").startsWith("n3 does not answer"));
+
+        boot(3);
+        run(20_000);
+        frames.set(0);
+        run(2_000);
+        assertThat(frames).hasValue(0);
+        assertThat(groups).allMatch(group -> group.replica(n(1)).orElseThrow().advice().isEmpty());
     }
 
     @Test
