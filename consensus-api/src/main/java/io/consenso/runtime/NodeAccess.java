@@ -102,6 +102,11 @@ public final class NodeAccess {
         resources.addresses().clients().restrict(group, isServed);
     }
 
+    /** Lets the replica close without a snapshot, because its data is about to be deleted. */
+    public void skipLastSnapshot(Replica replica) {
+        replica.skipLastSnapshot();
+    }
+
     /** Passes a frame of a client in this process to the replica of the group, if there is one. Never blocks. */
     public void sendToReplica(String group, Bytes frame) {
         resources.addresses().clients().request(group, frame);

@@ -441,6 +441,10 @@ public final class Replica implements GroupCalls, AutoCloseable {
         byHost.forEach(RunningReplica::closeAll);
     }
 
+    void skipLastSnapshot() {
+        running.skipLastSnapshot();
+    }
+
     boolean servesClients() {
         return running.servesClients();
     }

@@ -81,6 +81,7 @@ final class ReplicaAssembly {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Queue<CompletableFuture<SnapshotMeta>> checkpoints = new ConcurrentLinkedQueue<>();
     private volatile boolean hasEndedSnapshots;
+    private volatile boolean skipsLastSnapshot;
     private volatile Optional<ClientServer> clients = Optional.empty();
     private volatile Optional<MemberCalls> calls = Optional.empty();
 
@@ -283,8 +284,13 @@ final class ReplicaAssembly {
     }
 
     /** A callback that closes the replica blocks the lane that would capture the state. */
+    void skipLastSnapshot() {
+        skipsLastSnapshot = true;
+    }
+
     private boolean mayTakeLastSnapshot(CloseWait wait) {
         return context.options().snapshotOnClose()
+                && !skipsLastSnapshot
                 && wait.hasTimeForSnapshot()
                 && !requests.isBatch()
                 && loop.fault().isEmpty()

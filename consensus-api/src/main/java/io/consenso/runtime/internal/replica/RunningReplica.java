@@ -359,6 +359,10 @@ public final class RunningReplica implements ServedReplica {
         });
     }
 
+    public void skipLastSnapshot() {
+        parts.skipLastSnapshot();
+    }
+
     public void snapshotNeeded() {
         loop.snapshotNeeded();
     }

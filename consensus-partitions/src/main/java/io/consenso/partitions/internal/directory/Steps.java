@@ -7,6 +7,7 @@ import io.consenso.partitions.proto.Row;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,9 @@ final class Steps {
     private final Map<String, Integer> receiving = new HashMap<>();
     private final Map<String, Integer> sending = new HashMap<>();
 
+    /** The nodes that have not reported a copy that they should receive. */
+    private final Set<String> starting = new HashSet<>();
+
     Steps(Round round, Plan plan) {
         this.round = round;
         this.plan = plan;
@@ -49,7 +53,7 @@ final class Steps {
             survey.leader(row)
                     .ifPresent(leader -> row.getWantedList().stream()
                             .filter(node -> !row.getHoldersList().contains(node) && survey.answers(node))
-                            .forEach(node -> count(leader, node)));
+                            .forEach(node -> count(row, leader, node)));
         }
         SortedMap<Integer, Row> next = new TreeMap<>();
         rows.stream()
@@ -59,7 +63,10 @@ final class Steps {
         return List.copyOf(next.values());
     }
 
-    private void count(String leader, String joining) {
+    private void count(Row row, String leader, String joining) {
+        if (!survey.of(row.getPartition()).containsKey(joining)) {
+            starting.add(joining);
+        }
         sending.merge(leader, 1, Integer::sum);
         receiving.merge(joining, 1, Integer::sum);
     }
@@ -101,7 +108,10 @@ final class Steps {
     }
 
     private Row grow(Row row, List<String> target, String leader) {
+        boolean lacksCopy = row.getHoldersList().stream().filter(survey::answers).count() < target.size();
         Optional<String> joining = target.stream()
+                // One after another, or the costly steps of all moves would coincide. A busy node reports later.
+                .filter(node -> lacksCopy || !starting.contains(node))
                 .filter(node -> !row.getWantedList().contains(node))
                 .filter(node -> isClean(row, node) || isStillHolder(row, node))
                 .filter(node ->
@@ -110,7 +120,7 @@ final class Steps {
         if (joining.isEmpty()) {
             return row;
         }
-        count(leader, joining.get());
+        count(row, leader, joining.get());
         Set<String> wanted = new TreeSet<>(row.getWantedList());
         wanted.add(joining.get());
         return row.toBuilder().clearWanted().addAllWanted(wanted).build();

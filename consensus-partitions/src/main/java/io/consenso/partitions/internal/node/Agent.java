@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -42,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +108,7 @@ final class Agent {
         host = node.host();
         self = node.self().value();
         lane = Surroundings.capture().around(host.lane(settings.names().set() + "-replicas"));
-        handOvers = new HandOvers(settings, host, () -> lane.defer(() -> visitSoon(unsettled)));
+        handOvers = new HandOvers(settings, host, () -> lane.defer(this::continueHandOvers));
         published = new Published(host.random().nextLong(), Holdings.getDefaultInstance());
     }
 
@@ -178,6 +180,10 @@ final class Agent {
         wake();
     }
 
+    private void continueHandOvers() {
+        visitSoon(handOvers.takeNext());
+    }
+
     private void wake() {
         if (isWoken.compareAndSet(false, true)) {
             lane.defer(() -> Lanes.runLogged(this::round));
@@ -231,13 +237,24 @@ final class Agent {
         assignment.getDutiesList().forEach(duty -> next.put(duty.getPartition(), duty));
         Map<String, String> named = new HashMap<>();
         assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
+        NodeRecord record = store.record();
+        Map<Integer, Long> confirmed = store.confirmed();
         if (orders.directory().isPresent()) {
             store.follow(orders.directory().get(), assignment.getFounded(), confirmations(assignment));
         }
+        // Nearly all assignments change a few duties, and nothing else.
+        boolean concernsAll = !named.equals(addresses)
+                || record.getFounded() != store.record().getFounded()
+                || !record.getDirectory().equals(store.record().getDirectory());
+        for (int partition : Stream.concat(next.keySet().stream(), holdings.keySet().stream()).toList()) {
+            if (concernsAll
+                    || !Objects.equals(next.get(partition), duties.get(partition))
+                    || !Objects.equals(confirmed.get(partition), store.confirmed().get(partition))) {
+                due.add(partition);
+            }
+        }
         addresses = named;
         duties = next;
-        due.addAll(next.keySet());
-        due.addAll(holdings.keySet());
     }
 
     /** Rule 2: only the directory names the group that may serve, and only after the founding. */
@@ -374,7 +391,7 @@ final class Agent {
         } else {
             foreign.remove(partition);
         }
-        boolean isSettled = isVoter && holding.getReady() && holding.hasMembers() && groupId != 0 && held.serves();
+        boolean isSettled = isVoter && holding.getReady() && holding.hasMembers() && groupId != 0;
         hold((holding.getLeads() ? holding : holding.clearMembers().clearEpoch()).build());
         return isSettled;
     }

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.partitions.internal.node;
 
+import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.partitions.internal.base.Channel;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Finds the leader of the directory, reports to it, and passes its assignments to the agent. Runs the {@link Controller} while
@@ -59,6 +62,7 @@ final class DirectoryLink {
     private Optional<PeerId> leader = Optional.empty();
     private Optional<PeerId> foreignLeader = Optional.empty();
     private Reply last = Reply.getDefaultInstance();
+    private CompletableFuture<Bytes> waking = CompletableFuture.completedFuture(Bytes.EMPTY);
     private long sequence;
     private long answered;
     private long assignmentVersion;
@@ -118,7 +122,11 @@ final class DirectoryLink {
         followLeadership();
         controller().ifPresent(controller -> {
             controller.tick();
-            greet(controller.silentNodes());
+            List<String> silent = controller.silentNodes();
+            greet(silent);
+            if (!silent.isEmpty()) {
+                wakeDirectory();
+            }
         });
         if (++missedReplies > MISSED_REPLIES_MAX) {
             leader = Optional.empty();
@@ -148,7 +156,17 @@ final class DirectoryLink {
         }
     }
 
+    /** A sleeping directory does not notice that its leader is cut off, but missing reports and replies show it. */
+    private void wakeDirectory() {
+        if (waking.isDone()) {
+            replicas.find(Names.DIRECTORY)
+                    .filter(held -> held.replica().status().leader().isPresent())
+                    .ifPresent(held -> waking = held.replica().query(Bytes.EMPTY, ReadMode.LINEARIZABLE));
+        }
+    }
+
     private void search() {
+        wakeDirectory();
         WantedList list = reader.get();
         knownLeader().ifPresent(this::report);
         List<NodeEntry> directory = agent.assignment().getDirectoryList();

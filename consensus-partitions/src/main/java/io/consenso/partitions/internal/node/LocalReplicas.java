@@ -15,7 +15,6 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -30,9 +29,7 @@ import org.slf4j.Logger;
 final class LocalReplicas {
     private static final Logger LOG = ForeignText.logger(LocalReplicas.class);
 
-    /** The directory neither sleeps nor slows down, because only heartbeats show that its leader is cut off. */
-    private static final Duration NEVER = Duration.ofDays(36_500);
-
+    /** The directory does not slow down, because nothing moves during its elections. */
     private static final int ALL_GROUPS = 1 << 20;
 
     private final Settings settings;
@@ -102,12 +99,14 @@ final class LocalReplicas {
         return ReplicaOptions.builder()
                 .servesClients(settings.replicas().servesClients())
                 .libraryVersion(settings.replicas().libraryVersion())
-                .sleepAfter(NEVER)
+                .sleepAfter(settings.replicas().sleepAfter())
                 .groupsAtFullSpeed(ALL_GROUPS)
                 .build();
     }
 
+    /** Closes a replica that has no data, or is about to be deleted. */
     void close(int partition) {
+        find(partition).map(HeldReplica::replica).ifPresent(access::skipLastSnapshot);
         HeldReplica.closeAll(Stream.ofNullable(running.remove(partition)).toList());
     }
 
