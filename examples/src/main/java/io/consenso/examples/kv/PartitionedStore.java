@@ -52,6 +52,8 @@ final class PartitionedStore {
     /** The last empty command of each partition. Only the timer uses it. */
     private final Map<Integer, CompletableFuture<Bytes>> ticks = new HashMap<>();
 
+    private boolean isWarm;
+
     private PartitionedStore(KvNode.Settings settings, LocalCopies copies, ClusterBus bus, Partitions partitions) {
         this.settings = settings;
         this.copies = copies;
@@ -103,6 +105,7 @@ final class PartitionedStore {
     private void tick() {
         try {
             bus.tick();
+            warmUp();
             // Log time advances only with commands.
             ticks.values().removeIf(CompletableFuture::isDone);
             copies.forEachExpired(System.currentTimeMillis(), partition -> {
@@ -113,6 +116,16 @@ final class PartitionedStore {
         } catch (RuntimeException e) {
             // The executor would end the timer silently.
             LOG.error("the timer has failed, and tries again", e);
+        }
+    }
+
+    /** The first command loads many classes, which takes a busy JVM a second. No client should wait for that. */
+    private void warmUp() {
+        if (!isWarm) {
+            copies.held().stream().findFirst().ifPresent(partition -> {
+                isWarm = true;
+                ticks.put(partition, partitions.partition(partition).propose(TICK));
+            });
         }
     }
 
