@@ -59,7 +59,9 @@ final class Resting {
         boolean isWatched = polled.equals(contacts)
                 && now.answers().values().stream().allMatch(answer -> nowNanos - answer.askedAtNanos() < calmNanos)
                 && contacts.stream().allMatch(peer -> watch.isAnswering(peer) == answering.contains(peer));
-        boolean mayRest = isWatched && now.own().phase() == Phase.MEMBER && isFinal(steps, Math.min(calmNanos, nowNanos - answeringSinceNanos));
+        boolean mayRest = isWatched
+                && now.own().phase() == Phase.MEMBER
+                && isFinal(steps, Math.min(calmNanos, nowNanos - answeringSinceNanos));
         if (mayRest) {
             survey.forgetAllBut(answering);
         }

@@ -108,7 +108,8 @@ final class Steps {
     }
 
     private Row grow(Row row, List<String> target, String leader) {
-        boolean lacksCopy = row.getHoldersList().stream().filter(survey::answers).count() < target.size();
+        boolean lacksCopy =
+                row.getHoldersList().stream().filter(survey::answers).count() < target.size();
         Optional<String> joining = target.stream()
                 // One after another, or the costly steps of all moves would coincide. A busy node reports later.
                 .filter(node -> lacksCopy || !starting.contains(node))

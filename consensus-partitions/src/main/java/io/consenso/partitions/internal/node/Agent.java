@@ -246,10 +246,12 @@ final class Agent {
         boolean concernsAll = !named.equals(addresses)
                 || record.getFounded() != store.record().getFounded()
                 || !record.getDirectory().equals(store.record().getDirectory());
-        for (int partition : Stream.concat(next.keySet().stream(), holdings.keySet().stream()).toList()) {
+        for (int partition : Stream.concat(next.keySet().stream(), holdings.keySet().stream())
+                .toList()) {
             if (concernsAll
                     || !Objects.equals(next.get(partition), duties.get(partition))
-                    || !Objects.equals(confirmed.get(partition), store.confirmed().get(partition))) {
+                    || !Objects.equals(
+                            confirmed.get(partition), store.confirmed().get(partition))) {
                 due.add(partition);
             }
         }

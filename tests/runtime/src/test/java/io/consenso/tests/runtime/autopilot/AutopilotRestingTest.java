@@ -120,14 +120,16 @@ class AutopilotRestingTest extends PilotedTest {
         // In each interval, n1 asks for 128 groups, and answers for as many.
         assertThat(frames.get()).isBetween(9 * 256, 11 * 256);
         assertThat(groups)
-                .allMatch(group -> group.replica(n(1)).orElseThrow().advice().orElse("").startsWith("n3 does not answer"));
+                .allMatch(group ->
+                        group.replica(n(1)).orElseThrow().advice().orElse("").startsWith("n3 does not answer"));
 
         boot(3);
         run(20_000);
         frames.set(0);
         run(2_000);
         assertThat(frames).hasValue(0);
-        assertThat(groups).allMatch(group -> group.replica(n(1)).orElseThrow().advice().isEmpty());
+        assertThat(groups)
+                .allMatch(group -> group.replica(n(1)).orElseThrow().advice().isEmpty());
     }
 
     @Test
