@@ -148,6 +148,7 @@ public final class Autopilot implements AutoCloseable {
     }
 
     private void look() {
+        rounds.resume();
         look(replica.status());
     }
 

@@ -114,13 +114,20 @@ final class Rounds {
         queue();
     }
 
+    /** Starts a round if news has found no memory for one. Call it regularly, because a rest has no timer. */
+    void resume() {
+        if (hasNews.get()) {
+            queue();
+        }
+    }
+
     private void queue() {
         if (isQueued.compareAndSet(false, true)) {
             try {
                 lane.defer(this::runQueued);
             } catch (OutOfMemoryError e) {
+                // The timer or the next call of resume makes up for it.
                 isQueued.set(false);
-                throw e;
             }
         }
     }

@@ -4,6 +4,7 @@ package io.consenso.autopilot;
 
 import io.consenso.runtime.Node;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,7 +111,7 @@ final class SourceReaders {
 
         void read() {
             for (int i = next.getAndIncrement(); i < quick.size(); i = next.getAndIncrement()) {
-                quick.get(i).read();
+                Surroundings.isolate(quick.get(i)::read);
             }
             isDone = true;
         }

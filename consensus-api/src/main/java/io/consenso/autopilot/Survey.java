@@ -119,7 +119,12 @@ final class Survey implements Transport.Receiver {
     }
 
     private Frame frame(Inquiry.Builder inquiry) {
-        inquiry.setState(own.get().encode()).setAnswersPolls(answersPolls);
+        inquiry.setState(own.get().encode());
+        if (inquiry.getAnswer()) {
+            inquiry.setAnswererAnswersPolls(answersPolls);
+        } else {
+            inquiry.setAskerAnswersPolls(answersPolls);
+        }
         return Frame.of(Bytes.wrap(inquiry.build().toByteArray()));
     }
 
@@ -179,7 +184,8 @@ final class Survey implements Transport.Receiver {
         if (inquiry.getAnswer()) {
             answers.put(from, new Answer(report, inquiry.getAskedAtNanos()));
         }
-        boolean isOtherBuild = inquiry.getAnswersPolls() ? pollable.add(from) : pollable.remove(from);
+        boolean isPollable = inquiry.getAnswer() ? inquiry.getAnswererAnswersPolls() : inquiry.getAskerAnswersPolls();
+        boolean isOtherBuild = isPollable ? pollable.add(from) : pollable.remove(from);
         boolean isSame = known != null && known.report().saysTheSameAs(report);
         if (isOtherBuild || (!isSame && !inquiry.getAnswer())) {
             return rounds::onNews;

@@ -82,13 +82,12 @@ final class WantedReader {
 
     /** Returns a future that completes after a read that begins after this call. */
     CompletableFuture<Boolean> readNow() {
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> result;
         synchronized (this) {
-            if (requested != null) {
-                return requested;
-            }
+            result = requested == null ? new CompletableFuture<>() : requested;
             requested = result;
         }
+        // Also for an earlier request, whose task may have found no memory.
         lane.defer(this::readIfRequested);
         return result;
     }

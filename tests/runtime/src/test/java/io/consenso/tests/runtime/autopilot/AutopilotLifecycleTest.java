@@ -79,6 +79,74 @@ class AutopilotLifecycleTest extends PilotedTest {
         assertThat(failed).hasSize(2);
     }
 
+    @Test
+    void readsASlowSourceAgainAfterItsTaskHadNoMemory() {
+        AtomicBoolean fails = startWithFailingTask("-wanted-members", Duration.ofMillis(5));
+        fails.set(true);
+        run(1_000);
+        fails.set(false);
+
+        want(1, 2);
+        awaitVoters(1, 2);
+    }
+
+    @Test
+    void wakesAlthoughItsTaskHadNoMemory() {
+        AtomicBoolean fails = startWithFailingTask("-autopilot", Duration.ZERO);
+        fails.set(true);
+        lists.remove(n(1));
+        run(2_000);
+        assertThat(advice(1)).isEmpty();
+
+        fails.set(false);
+        runUntil(() -> advice(1).contains("the source is down"));
+    }
+
+    /** Lets n1 rest alone. Returns a switch that lets that lane refuse new tasks. */
+    private AtomicBoolean startWithFailingTask(String suffix, Duration read) {
+        piloted(2, 1, 1);
+        AtomicBoolean fails = new AtomicBoolean();
+        cluster.autopilot(
+                peer -> () -> {
+                    node(peer).takes(read);
+                    return source(peer).read();
+                },
+                peer -> pilotOptions);
+        cluster.host((node, host) -> new ForwardingHost(host) {
+            @Override
+            public Lane lane(String name) {
+                Lane lane = super.lane(name);
+                return name.endsWith("n1" + suffix) ? failingIfSet(lane, fails) : lane;
+            }
+        });
+        boot(1, 2);
+        awaitVoters(1);
+        run(5_000);
+        return fails;
+    }
+
+    private static Host.Lane failingIfSet(Host.Lane lane, AtomicBoolean fails) {
+        return new Host.Lane() {
+            @Override
+            public void execute(Runnable task) {
+                if (fails.get()) {
+                    throw new OutOfMemoryError("no task");
+                }
+                lane.defer(task);
+            }
+
+            @Override
+            public void after(long delayNanos, Runnable task) {
+                lane.after(delayNanos, task);
+            }
+
+            @Override
+            public void close() {
+                lane.close();
+            }
+        };
+    }
+
     private static Host.Lane failingOnce(Host.Lane lane, String name, Set<String> failed) {
         return new Host.Lane() {
             @Override

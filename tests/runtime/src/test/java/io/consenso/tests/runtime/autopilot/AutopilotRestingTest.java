@@ -255,6 +255,32 @@ class AutopilotRestingTest extends PilotedTest {
     }
 
     @Test
+    void aSourceFindsNothingThatAnotherOneHasLeftOnTheThread() {
+        piloted(1, 1, 1);
+        ClassLoader foreign = new ClassLoader() {};
+        AtomicInteger reads = new AtomicInteger();
+        AtomicBoolean hasFound = new AtomicBoolean();
+        ClassLoader usual = Thread.currentThread().getContextClassLoader();
+        simulation.afterEachEvent(() -> Thread.currentThread().setContextClassLoader(usual));
+        WantedMembers untidy = () -> {
+            reads.incrementAndGet();
+            if (foreign.equals(Thread.currentThread().getContextClassLoader())) {
+                hasFound.set(true);
+            }
+            Thread.currentThread().setContextClassLoader(foreign);
+            return Map.of(n(1), "n1");
+        };
+        cluster.autopilot(peer -> untidy, peer -> pilotOptions);
+        further("other").autopilot(peer -> untidy::read, peer -> pilotOptions);
+        boot(1);
+
+        run(3_000);
+
+        assertThat(reads.get()).isGreaterThan(10);
+        assertThat(hasFound).isFalse();
+    }
+
+    @Test
     void aGroupThatStartsWaitsAlthoughItsSharedSourceHasSettled() {
         piloted(1, 1, 1);
         WantedMembers shared = source(n(1));
@@ -313,12 +339,19 @@ class AutopilotRestingTest extends PilotedTest {
         awaitVoters(1, 3, 4);
     }
 
-    /** Lets a process look like one of 0.3. */
+    /** Lets a process look like one of 0.3, whose answer repeats the fields of the question that it does not know. */
     private static Transport withoutPolls(Transport transport) {
         return new ForwardingTransport(transport) {
+            private Inquiry received = Inquiry.getDefaultInstance();
+
             @Override
             public void subscribe(String group, Receiver receiver) {
-                if (!group.equals(AutopilotChannel.OF_NODES)) {
+                if (group.equals(CHANNEL)) {
+                    super.subscribe(group, (from, frame) -> {
+                        received = parse(frame);
+                        receiver.onFrame(from, frame);
+                    });
+                } else if (!group.equals(AutopilotChannel.OF_NODES)) {
                     super.subscribe(group, receiver);
                 }
             }
@@ -326,8 +359,12 @@ class AutopilotRestingTest extends PilotedTest {
             @Override
             public void send(String group, PeerId to, Frame frame) {
                 if (group.equals(CHANNEL)) {
-                    Inquiry old = parse(frame.toBytes()).toBuilder()
-                            .clearAnswersPolls()
+                    Inquiry sent = parse(frame.toBytes());
+                    Inquiry.Builder base = sent.getAnswer() ? received.toBuilder() : Inquiry.newBuilder();
+                    Inquiry old = base.setAsker(sent.getAsker())
+                            .setAskedAtNanos(sent.getAskedAtNanos())
+                            .setAnswer(sent.getAnswer())
+                            .setState(sent.getState())
                             .build();
                     super.send(group, to, Frame.of(Bytes.wrap(old.toByteArray())));
                 } else if (!group.equals(AutopilotChannel.OF_NODES)) {
