@@ -273,6 +273,11 @@ final class Agent {
                             .filter(held -> held.isForeignTo(duty))
                             .isEmpty()) {
                 ids.put(partition, id);
+            } else if (replicas.find(partition)
+                    .filter(held -> held.isReplacedIn(duty))
+                    .isPresent()) {
+                // It may have a majority of its history, and would acknowledge commands that the partition never gets.
+                ids.remove(partition);
             }
         }
         return ids;
@@ -290,7 +295,7 @@ final class Agent {
             boolean isSettled = visit(partition);
             failures.remove(partition);
             return isSettled;
-        } catch (IOException | RuntimeException | LinkageError e) {
+        } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
             failures.put(
                     partition,
                     new Failure(

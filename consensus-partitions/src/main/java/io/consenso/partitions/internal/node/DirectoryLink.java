@@ -272,6 +272,7 @@ final class DirectoryLink {
             return;
         } else if (!store.accepts(reply.getDirectory())) {
             foreignLeader = Optional.of(from);
+            refusal = Optional.of(from + " leads another directory");
             return;
         }
         foreignLeader = Optional.empty();

@@ -13,6 +13,7 @@ import io.consenso.client.ClientOptions;
 import io.consenso.partitions.proto.Layout;
 import io.consenso.partitions.proto.TableChange;
 import io.consenso.partitions.proto.TableHeader;
+import io.consenso.runtime.ReplicaListener;
 import io.consenso.testkit.simulation.SimulatedNode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,6 +71,25 @@ class PartitionMistakesTest extends PartitionedTest {
         cluster.boot(4);
         cluster.run(5_000);
         assertThat(cluster.on(1).advice().orElse("")).contains("n4: cannot run orders.0-of-1", "not written yet");
+        fails.set(false);
+        cluster.awaitSettled();
+    }
+
+    @Test
+    void aStartThatLacksMemoryIsReportedAndTriedAgain() {
+        prepare(1);
+        cluster.found(1, 2, 3);
+        AtomicBoolean fails = new AtomicBoolean(true);
+        cluster.settings = (number, builder) -> builder.listener(partition -> {
+            if (fails.get()) {
+                throw new OutOfMemoryError("no thread");
+            }
+            return new ReplicaListener() {};
+        });
+        cluster.want(1, 2, 4);
+        cluster.boot(4);
+        cluster.run(5_000);
+        assertThat(cluster.on(1).advice().orElse("")).contains("n4: cannot run orders.0-of-1", "no thread");
         fails.set(false);
         cluster.awaitSettled();
     }
