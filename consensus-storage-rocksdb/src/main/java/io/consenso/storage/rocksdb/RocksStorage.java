@@ -70,7 +70,6 @@ import org.slf4j.Logger;
 public final class RocksStorage implements Storage {
     private static final Logger LOG = ForeignText.logger(RocksStorage.class);
 
-    private final Resources resources;
     private final Identity identity;
     private final SpaceBudget budget;
     private final StateDisk stateDisk;
@@ -98,7 +97,6 @@ public final class RocksStorage implements Storage {
             budget.requireVolume(directory);
         }
         stateDisk = new StateVolume(budget, options.damageCheckInterval());
-        this.resources = resources;
         StorageOpening opening = new StorageOpening(directory, self, options);
         StorageOpening.Opened opened = opening.open(resources, RocksStorage::create);
         if (!start.acceptsDamage()) {
@@ -330,7 +328,12 @@ public final class RocksStorage implements Storage {
 
     @Override
     public void removeGroup(String name) throws IOException {
-        groups.remove(name, reclaimer::removed);
+        removeGroup(name, DurableFiles::deleteTree);
+    }
+
+    /** Removes a group with a deletion that may be simulated. */
+    void removeGroup(String name, GroupRegistry.Deletion deletion) throws IOException {
+        groups.remove(name, reclaimer::removed, deletion);
     }
 
     @Override
@@ -419,6 +422,6 @@ public final class RocksStorage implements Storage {
 
     @Override
     public void close() throws IOException {
-        writer.close(resources);
+        groups.close();
     }
 }

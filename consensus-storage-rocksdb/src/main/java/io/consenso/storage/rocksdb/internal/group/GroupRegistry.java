@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /** The groups of an open storage, by name. Thread-safe: each change holds the lock of the {@link LogWriter}. */
@@ -37,6 +38,9 @@ public final class GroupRegistry implements LogWriter.Logs {
     private final SpaceBudget budget;
     private final Resources resources;
     private final ConcurrentHashMap<String, Group> groups = new ConcurrentHashMap<>();
+
+    /** Held during a removal, until its files are deleted. It is taken before {@link #writing}. */
+    private final Lock removing = new ReentrantLock();
 
     public GroupRegistry(
             Path directory, long storageId, LogTable table, LogWriter writer, SpaceBudget budget, Resources resources) {
@@ -138,20 +142,51 @@ public final class GroupRegistry implements LogWriter.Logs {
         void removed(RocksLog log) throws IOException;
     }
 
-    /** Removes the group durably, if it exists, and deletes its snapshots. */
-    public void remove(String name, RemovalListener listener) throws IOException {
+    /** Deletes the directory of a removed group. */
+    public interface Deletion {
+        void delete(Path snapshots) throws IOException;
+    }
+
+    /**
+     * Removes the group durably, if it exists, and then deletes its snapshots while writes continue. A new group of that
+     * name has another number, and so another directory. After a crash, {@link #load} completes the deletion.
+     */
+    public void remove(String name, RemovalListener listener, Deletion deletion) throws IOException {
+        removing.lock();
+        try {
+            Optional<Path> snapshots = unregister(name, listener);
+            if (snapshots.isPresent()) {
+                deletion.delete(snapshots.get());
+            }
+        } finally {
+            removing.unlock();
+        }
+    }
+
+    /** Closes the storage after a removal in progress, because another storage may use the directory afterwards. */
+    public void close() throws IOException {
+        removing.lock();
+        try {
+            writer.close(resources);
+        } finally {
+            removing.unlock();
+        }
+    }
+
+    /** Returns the directory of the group, if it has existed. */
+    private Optional<Path> unregister(String name, RemovalListener listener) throws IOException {
         writing.lock();
         try {
             writer.refuseUnlessUsable();
             Group group = groups.get(name);
             if (group == null) {
-                return;
+                return Optional.empty();
             }
             writer.commit(List.of(GroupChange.ofName(group.log().number(), GroupNames.encodeRemoved(name))));
             groups.remove(name);
             resources.close(group.snapshots());
-            DurableFiles.deleteTree(snapshotsOf(name, group.log().number()));
             listener.removed(group.log());
+            return Optional.of(snapshotsOf(name, group.log().number()));
         } finally {
             writing.unlock();
         }
