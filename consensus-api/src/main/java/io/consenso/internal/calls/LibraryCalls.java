@@ -43,6 +43,20 @@ public final class LibraryCalls {
         }
     }
 
+    /** Returns a task that submits the renewal of the calling thread on another one. */
+    public static Runnable carryRenewal(Runnable submission) {
+        Bytes request = RENEWAL.get();
+        return () -> {
+            Bytes outer = RENEWAL.get();
+            RENEWAL.set(request);
+            try {
+                submission.run();
+            } finally {
+                RENEWAL.set(outer);
+            }
+        };
+    }
+
     /** Returns whether the calling thread is inside {@link #renew}. */
     public static boolean isRenewing() {
         return RENEWAL.get() != null;

@@ -3,6 +3,8 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.ConsensusException;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.spi.Host;
 import java.time.Duration;
 import java.util.Objects;
@@ -70,20 +72,24 @@ public final class VirtualCallers {
     }
 
     /**
-     * Adds a request. Throws if too many wait here, or after {@link #close}.
+     * Adds a request. Throws if too many wait here, or after {@link #close}. Renewals have a reserve here, too.
      *
      * @param future fails with what the submission throws
      */
     public void add(int length, CompletableFuture<?> future, Runnable submission) {
         ConsensusException reason = closed;
         int before = count.get();
+        boolean isRenewal = LibraryCalls.isRenewing();
+        boolean isFull = isRenewal
+                ? before - RenewalReserve.PLACES >= countMax
+                : before >= countMax || (before > 0 && bytes.get() + length > bytesMax);
         if (reason != null) {
             throw reason;
-        } else if (before >= countMax || (before > 0 && bytes.get() + length > bytesMax)) {
+        } else if (isFull) {
             throw new ConsensusException.Overloaded(
                     before + " requests of " + bytes + " bytes from virtual threads are unanswered");
         }
-        enqueue(new Request(length, future, submission));
+        enqueue(new Request(length, future, isRenewal ? LibraryCalls.carryRenewal(submission) : submission));
     }
 
     /** Runs a task for an earlier request, after all requests so far. No limit applies. */

@@ -9,6 +9,7 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.ForwardingHost;
@@ -138,6 +139,32 @@ class VirtualCallerTest extends RemoteTest {
         assertThat(texts(only)).hasSize(3);
         assertThat(futures.subList(3, 10))
                 .allMatch(refused -> failureOf(refused) instanceof ConsensusException.Overloaded);
+    }
+
+    @Test
+    void aRenewalPassesFullQueues() {
+        options.pendingMax(3, 1 << 20);
+        limits = limits.withPendingMax(3, 1 << 20);
+        PeerId only = startOne();
+        // The first requests fill the replica or the client, the next ones the queue of the lane.
+        for (int before : new int[] {3, 10}) {
+            renewAfter(before, only, replica(only)::propose);
+        }
+        renewAfter(10, REMOTE, open()::propose);
+    }
+
+    private void renewAfter(int before, PeerId peer, Function<Bytes, CompletableFuture<Bytes>> propose) {
+        futures.clear();
+        node(peer).run(() -> {
+            for (int i = 0; i < 3; i++) {
+                futures.add(propose.apply(Bytes.EMPTY));
+            }
+            virtually(before - 3, () -> propose.apply(Bytes.EMPTY));
+            virtually(1, () -> LibraryCalls.renew(Bytes.ofUtf8("renewal"), propose));
+        });
+        run(1_000);
+        assertThat(futures.get(before)).as("after %s requests", before).isCompleted();
+        assertThat(futures.subList(3, before)).allMatch(CompletableFuture::isCompletedExceptionally);
     }
 
     @Test
