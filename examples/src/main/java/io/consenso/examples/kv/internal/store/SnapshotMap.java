@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotMap {
     private static final int BITS = 5;
 
-    /** A cursor is this part of a hash. JavaScript clients cannot hold longer numbers. */
-
-    /** The cursors of {@link #scan} have only so many low bits. */
+    /** A cursor of {@link #scan} is so many low bits of a hash. JavaScript clients cannot hold longer numbers. */
     public static final int CURSOR_BITS = 10 * BITS;
 
     public static final long CURSOR_MASK = (1L << CURSOR_BITS) - 1;
