@@ -25,4 +25,10 @@ public abstract class ReplicaFigures implements MetricSource {
 
     /** Returns the times from the arrival of a query until its answer. */
     public abstract SampledLatency queries();
+
+    /** Returns how much of the snapshot that was last asked for has arrived. */
+    public abstract long fetchedBytes();
+
+    /** Returns whether a fetched snapshot waits for the state machine or is being restored. */
+    public abstract boolean isRestoring();
 }

@@ -63,4 +63,14 @@ final class ReplicaMeasures extends ReplicaFigures {
     public SampledLatency queries() {
         return counts.queries();
     }
+
+    @Override
+    public long fetchedBytes() {
+        return parts.snapshots.transfer().fetchedBytes();
+    }
+
+    @Override
+    public boolean isRestoring() {
+        return parts.snapshots.transfer().isRestoring();
+    }
 }

@@ -66,6 +66,7 @@ public final class SnapshotTransfer {
     /** Whether a fetched snapshot is waiting for the state machine or being restored. */
     private volatile boolean isRestoring;
 
+    private volatile long fetchedBytes;
     private volatile boolean isStopped;
     private long requests;
     private long openedAtNanos;
@@ -132,6 +133,11 @@ public final class SnapshotTransfer {
     /** Returns whether a fetched snapshot waits for the state machine or is being restored. Any thread. */
     public boolean isRestoring() {
         return isRestoring;
+    }
+
+    /** Returns how much of the snapshot that was last asked for has arrived. Any thread. */
+    public long fetchedBytes() {
+        return fetchedBytes;
     }
 
     /** Reports that the last fetched snapshot cannot be restored, so that it is fetched again. Loop lane. */
@@ -280,6 +286,7 @@ public final class SnapshotTransfer {
         if (writing instanceof DirectoryFetch directory && window.skipTo(directory.needed())) {
             directory.skip();
         }
+        fetchedBytes = writing.position();
         if (writing.position() < offered.length()) {
             request();
         } else {

@@ -15,10 +15,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +44,7 @@ final class Overview {
         this.plan = plan;
         survey = round.survey();
         round.table().header().getNodesList().forEach(node -> nodes.put(node.getId(), node));
-        advice = Stream.of(lost(), obstacle.stream(), silent(), ofNodes())
+        advice = Stream.of(lost(), obstacle.stream(), silent(), ofNodes(), halted(), stuck())
                 .flatMap(lines -> lines)
                 .limit(ADVICE_MAX)
                 .toList();
@@ -108,6 +111,72 @@ final class Overview {
                         + ForeignText.line(node.getValue().holdings().getProblem()));
     }
 
+    private Stream<String> halted() {
+        return survey.nodes().entrySet().stream()
+                .flatMap(node -> node.getValue().holdings().getPartitionsList().stream()
+                        .filter(Holding::getHalted)
+                        .limit(1)
+                        .map(holding -> node.getKey() + ": " + round.settings().group(holding.getPartition()) + " "
+                                + ForeignText.line(holding.getProblem())
+                                + "; remove the cause, and restart that node"));
+    }
+
+    private Stream<String> stuck() {
+        return round.table().rows().values().stream()
+                .flatMap(row -> whyStuck(row)
+                        .map(cause -> "the move of " + round.settings().group(row.getPartition())
+                                + " makes no progress: " + cause)
+                        .stream());
+    }
+
+    /** While a copy joins, the others only wait for it, so it alone knows whether the move is stuck. */
+    private Optional<String> whyStuck(Row row) {
+        Map<String, Holding> held = survey.of(row.getPartition());
+        List<String> stalled = held.entrySet().stream()
+                .filter(each -> !each.getValue().getProblem().isEmpty()
+                        && !each.getValue().getHalted())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (stalled.isEmpty() || survey.leader(row).isEmpty()) {
+            return Optional.empty();
+        } else if (row.getHoldersList().equals(row.getWantedList())) {
+            return listed(stalled.stream()
+                            .filter(node -> !row.getHoldersList().contains(node))
+                            .toList())
+                    .map(left -> left + " cannot delete the old copy; they must reach " + row.getHoldersList());
+        }
+        List<String> joining = row.getWantedList().stream()
+                .filter(node -> !row.getHoldersList().contains(node))
+                .toList();
+        return stalled.containsAll(joining)
+                ? Optional.of(held.entrySet().stream()
+                        .filter(each -> stalled.contains(each.getKey()))
+                        .map(each -> each.getKey() + ": "
+                                + ForeignText.line(each.getValue().getProblem()))
+                        .collect(Collectors.joining("; ")))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the nodes that partitions with too few copies wait for. Before the first backup is in use, these are all.
+     * Otherwise only a plan names some, so a disagreement during a rollout makes no node unready.
+     */
+    private Set<String> awaited() {
+        Predicate<Row> hasData = row -> survey.of(row.getPartition()).values().stream()
+                .anyMatch(holding -> holding.getStage() != Holding.Stage.EMPTY);
+        if (rows().noneMatch(row -> survey.hasGroup(row.getPartition())) && rows().anyMatch(hasData)) {
+            return survey.nodes().keySet();
+        }
+        Set<String> awaited = new TreeSet<>();
+        plan.ifPresent(known -> rows().filter(row ->
+                        row.getHoldersCount() < known.target(row.getPartition()).size())
+                .filter(hasData.and(row -> row.getWantedList().stream().allMatch(survey::answers)))
+                .forEach(row -> known.target(row.getPartition()).stream()
+                        .filter(node -> !row.getHoldersList().contains(node))
+                        .forEach(awaited::add)));
+        return awaited;
+    }
+
     /** Returns for each node that answers the rows of the partitions that it has or should have. */
     Map<String, Assignment> assignments() {
         boolean mayFound = Steps.mayFound(round);
@@ -123,11 +192,13 @@ final class Overview {
             }
         }
         List<NodeEntry> directory = round.table().nodesOf(Names.DIRECTORY);
+        Set<String> awaited = awaited();
         Map<String, Assignment> assignments = new TreeMap<>();
         duties.forEach((node, own) -> assignments.put(
                 node,
                 Assignment.newBuilder()
                         .setFounded(round.table().header().getFounded())
+                        .setAwaitsCopies(awaited.contains(node))
                         .addAllDuties(own)
                         .addAllNodes(own.stream()
                                 .flatMap(duty -> duty.getWantedList().stream())

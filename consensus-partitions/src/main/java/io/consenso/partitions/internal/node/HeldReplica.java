@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.partitions.internal.node;
 
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
@@ -26,14 +27,18 @@ import java.util.function.Predicate;
 
 /** The replica of one partition, or of the directory, on this node. The lane of the agent changes it; any thread reads. */
 final class HeldReplica {
+    private static final int PROBLEM_LENGTH_MAX = 400;
+
     private final int partition;
     private final boolean mayFound;
     private final ReplicatedState machine;
     private final Autopilot autopilot;
+    private final MoveWatch move;
     private final Set<String> consumers = new HashSet<>();
     private volatile Map<PeerId, String> wanted = Map.of();
     private volatile boolean serves;
     private volatile boolean isReadable;
+    private volatile boolean isStalled;
 
     /** Starts the replica. Clients that pass the test are served from {@link #setServes} on. */
     HeldReplica(
@@ -47,6 +52,7 @@ final class HeldReplica {
         this.partition = partition;
         this.machine = machine;
         mayFound = options.mayFound();
+        move = new MoveWatch(options);
         restriction.accept(client -> serves && isAllowed.test(client));
         autopilot = Autopilot.start(replica.stateMachine(machine), this::readWanted, options);
     }
@@ -127,6 +133,7 @@ final class HeldReplica {
 
     /** Gives the list to the autopilot, unless the directory knows less than this replica. Returns whether it has. */
     boolean steer(Duty duty, Map<String, String> addresses, Status status) {
+        isStalled = move.isStalled(duty, replica(), status) && !isForeignTo(duty);
         boolean isOutdated = isCommitted(status) && status.membership().index() > duty.getMembersIndex();
         if (isOutdated || isForeignTo(duty)) {
             return false;
@@ -153,7 +160,12 @@ final class HeldReplica {
                 .setReady(replica().healthWithoutAdvice().isReady())
                 .setServes(serves)
                 .setLeads(status.role() == Role.LEADER && status.fault().isEmpty())
+                .setHalted(status.fault().isPresent())
                 .setEpoch(status.epoch());
+        if (holding.getHalted() || isStalled) {
+            String problem = replica().health().problem().or(replica()::advice).orElse("is ready");
+            holding.setProblem(ForeignText.line(problem, PROBLEM_LENGTH_MAX));
+        }
         replica().identity().map(Identities::encode).ifPresent(holding::setIdentity);
         Membership members = status.membership();
         if (phase == Standing.Phase.MEMBER

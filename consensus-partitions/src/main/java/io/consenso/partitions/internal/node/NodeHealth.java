@@ -43,7 +43,8 @@ record NodeHealth(
                 : Optional.empty();
     }
 
-    Health health() {
+    /** @param hasDirectory whether the directory answers; without it, no further copy comes */
+    Health health(boolean hasDirectory) {
         Map<Integer, Duty> duties = agent.duties();
         SortedMap<Integer, String> problems = new TreeMap<>();
         for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {
@@ -70,6 +71,9 @@ record NodeHealth(
         return new Health(
                 true,
                 problem(problems)
+                        .or(() -> hasDirectory && agent.assignment().getAwaitsCopies()
+                                ? Optional.of("waits for partitions that have too few copies")
+                                : Optional.empty())
                         .map(problem ->
                                 problem + advice().map(text -> "; " + text).orElse("")));
     }

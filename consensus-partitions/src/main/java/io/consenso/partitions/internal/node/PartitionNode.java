@@ -57,6 +57,7 @@ public final class PartitionNode {
     private final Router router;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    private volatile boolean hasDirectory;
     private volatile boolean isDraining;
     private volatile boolean isClosed;
 
@@ -123,7 +124,7 @@ public final class PartitionNode {
         if (isClosed) {
             return new Health(false, Optional.of("closed"));
         }
-        Health copies = health.health();
+        Health copies = health.health(hasDirectory);
         return copies.isReady() ? router.health() : copies;
     }
 
@@ -148,6 +149,7 @@ public final class PartitionNode {
 
     private void tick() {
         link.tick();
+        hasDirectory = link.leader().isPresent();
         logAdvice();
         if (isDraining && isDrained()) {
             drained.complete(true);
@@ -232,6 +234,7 @@ public final class PartitionNode {
                 link.onReport(from, packet.getReport());
             } else if (packet.hasReply()) {
                 link.onReply(from, packet.getReply());
+                hasDirectory = link.leader().isPresent();
             } else if (!packet.getPlacementReply().getOrigin().isEmpty()) {
                 lookups.passOn(packet.getPlacementReply());
             } else if (packet.hasLocated()) {
