@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the packages of the key-value store are small and layered. */
 class PackageLineTest extends PackageLineContract {
     PackageLineTest() {
-        super("io.consenso.examples.kv", List.of("store", "cluster", "server"));
+        super("io.consenso.examples.kv", List.of("store", "cluster", "request", "server"));
     }
 
     /** The examples have no list of exports. If they get one, delete this method. */

@@ -6,6 +6,7 @@ import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.cli.MemberText;
+import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
 import java.util.concurrent.CompletableFuture;

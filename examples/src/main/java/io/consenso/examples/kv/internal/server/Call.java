@@ -4,6 +4,7 @@ package io.consenso.examples.kv.internal.server;
 
 import io.consenso.Bytes;
 import io.consenso.ReadMode;
+import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.Refusal;

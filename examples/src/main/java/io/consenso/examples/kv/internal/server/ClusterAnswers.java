@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.consenso.examples.kv.internal.cluster.ClusterNode;
 import io.consenso.examples.kv.internal.cluster.Slots;
 import io.consenso.examples.kv.internal.cluster.Topology;
+import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.consenso.examples.kv.internal.cluster.ClusterBackend;
 import io.consenso.examples.kv.internal.cluster.ClusterNode;
 import io.consenso.examples.kv.internal.cluster.Slots;
 import io.consenso.examples.kv.internal.cluster.Topology;
+import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.MemoryLimit;

@@ -3,6 +3,7 @@
 package io.consenso.examples.kv.internal.server;
 
 import io.consenso.Bytes;
+import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.Decimal;
 import io.consenso.examples.kv.internal.store.Glob;
 import io.consenso.examples.kv.internal.store.KvCommand;

@@ -5,6 +5,7 @@ package io.consenso.examples.kv.internal.server;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Status;
+import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.Reply;
 import io.consenso.examples.kv.internal.store.Usage;
 import java.util.LinkedHashMap;

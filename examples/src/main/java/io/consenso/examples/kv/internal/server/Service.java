@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv.internal.server;
 
+import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.Refusal;
 
 /** Decides where requests run: in one group, or in partitions. Thread-safe. */

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
 import io.consenso.examples.kv.FakeReplica;
+import io.consenso.examples.kv.internal.request.RequestReader;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.examples.kv.internal.server;
+package io.consenso.examples.kv.internal.request;
 
 import io.consenso.Bytes;
 import io.consenso.examples.kv.internal.store.Decimal;
@@ -43,7 +43,7 @@ public final class RequestReader {
     private long takenBytes;
 
     /** @param memory takes so many bytes, or returns false */
-    RequestReader(int requestBytesMax, LongPredicate memory) {
+    public RequestReader(int requestBytesMax, LongPredicate memory) {
         this.requestBytesMax = requestBytesMax;
         this.memory = memory;
     }
@@ -53,7 +53,7 @@ public final class RequestReader {
      * or more memory; see {@link #needsMemory}.
      */
     @Nullable
-    List<Bytes> read(ByteBuf in) throws ProtocolViolation {
+    public List<Bytes> read(ByteBuf in) throws ProtocolViolation {
         while (true) {
             if (word != null) {
                 if (!readWord(word, in)) {
@@ -77,23 +77,23 @@ public final class RequestReader {
     }
 
     /** Returns whether the last {@link #read} of this buffer has stopped for lack of memory. */
-    boolean needsMemory(ByteBuf in) {
+    public boolean needsMemory(ByteBuf in) {
         return isLineComplete || in.isReadable();
     }
 
-    boolean isInRequest() {
+    public boolean isInRequest() {
         return lineLength > 0 || wordsMissing > 0;
     }
 
     /** Returns the memory that was taken since the last call. The caller must release it. */
-    long collectTakenBytes() {
+    public long collectTakenBytes() {
         long taken = takenBytes;
         takenBytes = 0;
         return taken;
     }
 
     /** Forgets an incomplete request. */
-    void clear() {
+    public void clear() {
         words = new ArrayList<>();
         word = null;
         wordsMissing = 0;
@@ -210,7 +210,7 @@ public final class RequestReader {
     }
 
     /** Reports invalid data. Nothing after it can be read. */
-    static final class ProtocolViolation extends Exception {
+    public static final class ProtocolViolation extends Exception {
         private static final long serialVersionUID = 1L;
 
         ProtocolViolation(String what) {

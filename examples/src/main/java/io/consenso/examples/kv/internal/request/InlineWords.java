@@ -1,9 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.examples.kv.internal.server;
+package io.consenso.examples.kv.internal.request;
 
 import io.consenso.Bytes;
-import io.consenso.examples.kv.internal.server.RequestReader.ProtocolViolation;
+import io.consenso.examples.kv.internal.request.RequestReader.ProtocolViolation;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.examples.kv.internal.server;
+package io.consenso.examples.kv.internal.request;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -13,25 +13,25 @@ import java.util.List;
  *
  * @param words the name of the command and its arguments; never empty
  */
-record Request(List<Bytes> words) {
+public record Request(List<Bytes> words) {
     /** No keyword is longer, and errors repeat no more of a word. */
-    static final int TEXT_LENGTH_MAX = 128;
+    public static final int TEXT_LENGTH_MAX = 128;
 
-    Request {
+    public Request {
         words = List.copyOf(words);
     }
 
     /** Returns the name of the command in capitals. */
-    String name() {
+    public String name() {
         return upper(0);
     }
 
-    Bytes word(int position) {
+    public Bytes word(int position) {
         return words.get(position);
     }
 
     /** Returns the start of a word, with ASCII letters in capitals. */
-    String upper(int position) {
+    public String upper(int position) {
         byte[] text = start(position);
         for (int i = 0; i < text.length; i++) {
             text[i] = text[i] >= 'a' && text[i] <= 'z' ? (byte) (text[i] - 'a' + 'A') : text[i];
@@ -40,16 +40,16 @@ record Request(List<Bytes> words) {
     }
 
     /** Returns an option in capitals. Redis reads it only up to a zero byte. */
-    String option(int position) {
+    public String option(int position) {
         return beforeZero(upper(position));
     }
 
     /** Returns a word as Redis repeats it in an error: up to a zero byte, with one character for each byte. */
-    String text(int position) {
+    public String text(int position) {
         return beforeZero(new String(start(position), ISO_8859_1));
     }
 
-    int size() {
+    public int size() {
         return words.size();
     }
 
@@ -63,7 +63,7 @@ record Request(List<Bytes> words) {
         return zero < 0 ? text : text.substring(0, zero);
     }
 
-    Refusal unknownSubcommand() {
+    public Refusal unknownSubcommand() {
         return new Refusal("ERR unknown subcommand '" + text(1) + "'. Try " + name() + " HELP.");
     }
 }
