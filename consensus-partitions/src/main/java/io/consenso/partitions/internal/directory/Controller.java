@@ -111,7 +111,7 @@ public final class Controller {
         if (own != null && own.version() != report.getAssignmentVersion()) {
             reply.setAssignmentVersion(own.version()).setAssignment(own.assignment());
         }
-        overview.flatMap(known -> known.advice().stream().findFirst()).ifPresent(reply::setAdvice);
+        overview.ifPresent(known -> reply.setAdvice(String.join("; ", known.advice())));
         return reply.setSequence(report.getSequence()).setDirectory(identity());
     }
 
