@@ -271,7 +271,10 @@ class AutopilotRestingTest extends PilotedTest {
             return Map.of(n(1), "n1");
         };
         cluster.autopilot(peer -> untidy, peer -> pilotOptions);
-        further("other").autopilot(peer -> untidy::read, peer -> pilotOptions);
+        // Another object, because the same one would be read only once.
+        @SuppressWarnings("UnnecessaryMethodReference")
+        WantedMembers second = untidy::read;
+        further("other").autopilot(peer -> second, peer -> pilotOptions);
         boot(1);
 
         run(3_000);
