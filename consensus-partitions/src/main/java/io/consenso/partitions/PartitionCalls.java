@@ -3,6 +3,7 @@
 package io.consenso.partitions;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.GroupCalls;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
