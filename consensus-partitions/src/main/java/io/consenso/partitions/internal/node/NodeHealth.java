@@ -7,7 +7,9 @@ import io.consenso.Standing;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
+import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.NodeRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,10 +30,22 @@ record NodeHealth(
         return Stream.of(
                         factory.problem().or(agent::problem).map(problem -> self + ": " + problem),
                         link.advice(),
+                        ofBackup(),
                         mayNotFound())
                 .flatMap(Optional::stream)
                 .distinct()
                 .reduce((left, right) -> left + "; " + right);
+    }
+
+    /** Returns why a backup that should continue does not. Its autopilot remembers the old group until a restart. */
+    private Optional<String> ofBackup() {
+        return agent.published().holdings().getPartitionsList().stream()
+                .filter(holding -> holding.getStage() == Holding.Stage.RESTORED)
+                .flatMap(holding -> Stream.ofNullable(agent.duties().get(holding.getPartition())))
+                .filter(duty -> duty.getWantedList().equals(List.of(self)))
+                .flatMap(duty -> replicas.find(duty.getPartition()).map(HeldReplica::replica).stream())
+                .flatMap(replica -> replica.advice().map(text -> replica.group() + ": " + text).stream())
+                .findFirst();
     }
 
     private Optional<String> mayNotFound() {

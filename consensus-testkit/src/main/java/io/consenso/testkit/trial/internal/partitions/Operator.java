@@ -239,6 +239,14 @@ final class Operator {
         restart(node);
     }
 
+    /** Follows the advice of a restored directory that has got a late frame of the deleted one. */
+    void restartRestored() {
+        restoredOn.ifPresent(node -> {
+            note("restarts " + node);
+            restart(node);
+        });
+    }
+
     /** Kills the process of the node, if it has one, and starts the next. */
     void restart(PeerId node) {
         SimulatedNode machine = simulation.node(node);

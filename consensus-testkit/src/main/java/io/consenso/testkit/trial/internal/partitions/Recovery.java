@@ -128,6 +128,9 @@ final class Recovery {
         for (int waited = 0; waited < INTERVALS_TO_REST; waited += INTERVALS_OF_PATIENCE) {
             if (within(INTERVALS_OF_PATIENCE, this::isAtRest)) {
                 return true;
+            } else if (waited == 0 && advises("has a restored backup, but")) {
+                operator.count("restored directories that have heard the deleted one");
+                operator.restartRestored();
             } else if (!rules.directory().survivesWithout(Set.of()) && operator.mayDeleteDirectory()) {
                 operator.count("directories that have lost their majority");
                 operator.deleteDirectory();

@@ -189,6 +189,27 @@ class PartitionDirectoryTest extends PartitionedTest {
     }
 
     @Test
+    void aRestoredOneThatHasMetTheOldOneAsksForARestart() {
+        prepare(1);
+        cluster.found(1, 2, 3);
+        byte[] backup = cluster.backup(-1);
+        cluster.wipe(3);
+        cluster.restore(3, -1, backup);
+        cluster.boot(3);
+        cluster.run(5_000);
+        for (int node : new int[] {1, 2}) {
+            cluster.crash(node);
+            cluster.offline(node, storage -> storage.removeGroup(cluster.group(-1)));
+        }
+        cluster.boot(1, 2);
+        cluster.run(10_000);
+        assertThat(cluster.on(3).advice().orElseThrow()).contains("orders.directory: ", "restart n3");
+        cluster.crash(3);
+        cluster.boot(3);
+        cluster.awaitSettled();
+    }
+
+    @Test
     void aRestoredOneWaitsWhileAnotherExists() {
         prepare(1);
         Placement before = cluster.found(1, 2, 3);
