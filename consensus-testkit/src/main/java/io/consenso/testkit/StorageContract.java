@@ -202,7 +202,7 @@ public abstract class StorageContract extends StorageFixture {
         storage().reuseGroup("never there", () -> Bytes.ofUtf8("ignored"));
         assertThat(storage().log("g").hardState()).contains(Bytes.ofUtf8("old"));
         assertThat(storage().log("never there").hardState()).isEmpty();
-        assumeTrue(overrides("reuseGroup"));
+        assumeTrue(reusesGroups());
         for (String state : List.of("second", "third")) {
             storage().removeGroup("g");
             storage().reuseGroup("g", () -> Bytes.ofUtf8(state));
@@ -223,7 +223,7 @@ public abstract class StorageContract extends StorageFixture {
         assertThat(storage().groups()).isEmpty();
         storage().write(List.of(new GroupBatch("h", hardState("h")), new GroupBatch("g", put(entry(1, 1, "g")))));
         nowAndAfterReopen(s -> assertThat(s.groups()).containsExactly("g", "h"));
-        assumeTrue(overrides("reuseGroup"));
+        assumeTrue(reusesGroups());
         storage().removeGroup("g");
         nowAndAfterReopen(s -> assertThat(s.groups()).containsExactly("h"));
         storage().reuseGroup("g", () -> Bytes.ofUtf8("again"));
@@ -238,9 +238,9 @@ public abstract class StorageContract extends StorageFixture {
         }
     }
 
-    private boolean overrides(String name) throws IOException {
+    private boolean reusesGroups() throws IOException {
         return Arrays.stream(storage().getClass().getMethods())
-                .anyMatch(method -> method.getName().equals(name) && !method.isDefault());
+                .anyMatch(method -> method.getName().equals("reuseGroup") && !method.isDefault());
     }
 
     @Test
