@@ -165,7 +165,7 @@ final class RestoreCommand extends DirectoryCommand {
         byte[] beginning = source.readNBytes(BEGINNING_BYTES);
         Optional<String> stored = Backup.groupOf(new ByteArrayInputStream(beginning));
         InputStream in = new SequenceInputStream(new ByteArrayInputStream(beginning), source);
-        // In the variable, the name of all partitions also stands for one of them.
+        // CONSENSO_GROUP may name the partitions to which this backup belongs.
         String name = Optional.ofNullable(group)
                 .filter(given -> isGroupExplicit()
                         || !stored.flatMap(PartitionName::setOf).equals(Optional.of(given)))

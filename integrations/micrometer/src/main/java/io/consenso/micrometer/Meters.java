@@ -26,7 +26,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Registers the meters of a subject that is one replica, or stands for several. */
+/** Registers the meters of one replica, or of several replicas together. */
 final class Meters<T> {
     private static final String PREFIX = "consenso.";
 

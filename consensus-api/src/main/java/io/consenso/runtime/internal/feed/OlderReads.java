@@ -73,7 +73,7 @@ final class OlderReads {
         return rest;
     }
 
-    /** Prepares the page that begins at this place, from the rest of the last read or with another one. */
+    /** Prepares the page that begins at this place, from the rest of the last read or from a new read. */
     void prepareNext(Place next, Rest last, int pageBytes) {
         if (ahead.put(next, last, pageBytes)) {
             whenDue(next, () -> readAhead(next, pageBytes));

@@ -120,7 +120,7 @@ final class Operator {
                 .forEachOrdered(this::start);
     }
 
-    /** Does what needs no fault: takes backups, and notes who knows of the founding. */
+    /** Takes backups, and notes which nodes know of the founding. Also runs after the faults. */
     void watch() {
         if (rules.hasServed() && !hasServed) {
             hasServed = true;
