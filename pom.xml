@@ -57,6 +57,7 @@
     <module>integrations/spring-boot-starter</module>
     <module>examples/spring</module>
     <module>examples/jobs</module>
+    <module>examples/etcd-server</module>
     <module>tests/manual</module>
     <module>lab</module>
     <module>tests/compatibility</module>

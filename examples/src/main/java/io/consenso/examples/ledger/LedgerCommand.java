@@ -2,11 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.ledger;
 
-import io.consenso.ForeignText;
 import io.consenso.cli.Arguments;
-import java.nio.file.FileSystemException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import io.consenso.examples.ExampleCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -31,8 +28,6 @@ public final class LedgerCommand {
     /** The name of the group. */
     public static final String GROUP = "ledger";
 
-    private static final int MESSAGE_LENGTH_MAX = 4_000;
-
     private LedgerCommand() {}
 
     /** Runs the command line. */
@@ -45,20 +40,6 @@ public final class LedgerCommand {
     }
 
     static CommandLine commandLine() {
-        return Arguments.configure(new CommandLine(new LedgerCommand()), TimeUnit.SECONDS)
-                .setParameterExceptionHandler((e, arguments) -> complain(e.getCommandLine(), e, 2))
-                .setExecutionExceptionHandler((e, line, parsed) -> {
-                    Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
-                    return complain(line, cause, cause instanceof IllegalArgumentException ? 2 : 1);
-                });
-    }
-
-    private static int complain(CommandLine line, Throwable problem, int exitCode) {
-        // The message of a FileSystemException may be only a path.
-        String text = problem.getMessage() == null || problem instanceof FileSystemException
-                ? problem.toString()
-                : problem.getMessage();
-        line.getErr().println("ledger: " + ForeignText.line(text, MESSAGE_LENGTH_MAX));
-        return exitCode;
+        return ExampleCommand.of(new LedgerCommand());
     }
 }

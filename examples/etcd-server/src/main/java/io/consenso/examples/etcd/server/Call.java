@@ -1,0 +1,80 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.server;
+
+import io.consenso.examples.etcd.store.EtcdError;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One call of gRPC, with one request or a stream of them. Thread-safe, unlike the call that it wraps. */
+abstract class Call<Q, R> extends ServerCall.Listener<Q> {
+    private static final Logger LOG = LoggerFactory.getLogger(Call.class);
+
+    private final ServerCall<Q, R> call;
+    private boolean hasHeaders;
+    private boolean isEnded;
+
+    Call(ServerCall<Q, R> call) {
+        this.call = call;
+    }
+
+    /** Lets so many further requests arrive. */
+    final void request(int count) {
+        call.request(count);
+    }
+
+    final boolean hasRoom() {
+        return call.isReady();
+    }
+
+    /** Sends a response, unless the call has ended. */
+    final synchronized void respond(R response) {
+        if (isEnded) {
+            return;
+        }
+        if (!hasHeaders) {
+            hasHeaders = true;
+            call.sendHeaders(new Metadata());
+        }
+        call.sendMessage(response);
+    }
+
+    /** Ends the call, unless it has ended. */
+    final synchronized void end(Status status) {
+        if (!isEnded) {
+            isEnded = true;
+            call.close(status, new Metadata());
+        }
+    }
+
+    /** Ends the call with etcd's error for a failure. */
+    public final void fail(Throwable failure) {
+        Status own = Status.fromThrowable(failure);
+        end(
+                own.getCode() == Status.Code.UNIMPLEMENTED
+                        ? own
+                        : EtcdError.of(failure).map(EtcdError::status).orElseGet(() -> {
+                            LOG.warn("{} has failed", call.getMethodDescriptor().getFullMethodName(), failure);
+                            return Status.INTERNAL.withDescription(failure.toString());
+                        }));
+    }
+
+    /** Releases what the call holds. It runs once, when all is sent or the client is gone. */
+    abstract void onGone();
+
+    @Override
+    public final void onCancel() {
+        onComplete();
+    }
+
+    @Override
+    public final void onComplete() {
+        synchronized (this) {
+            isEnded = true;
+        }
+        onGone();
+    }
+}

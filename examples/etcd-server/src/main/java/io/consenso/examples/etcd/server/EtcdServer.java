@@ -1,0 +1,99 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.server;
+
+import io.consenso.examples.etcd.store.EtcdError;
+import io.consenso.examples.etcd.store.Requests;
+import io.consenso.examples.etcd.watch.Watches;
+import io.consenso.runtime.Replica;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the clients of one member. */
+public final class EtcdServer implements AutoCloseable {
+    /** As in etcd, a request that is a little too large gets etcd's error, and a larger one that of gRPC. */
+    private static final int MESSAGE_BYTES_MAX = Requests.BYTES_MAX + (512 << 10);
+
+    private static final int TICK_MILLIS = 500;
+
+    /** Streams outlast an election. */
+    private static final int TICKS_WITHOUT_LEADER_MAX = 6;
+
+    private static final int STOP_SECONDS_MAX = 2;
+
+    private final Cluster cluster;
+    private final Watches watches;
+    private final Services services;
+    private final List<ServerServiceDefinition> definitions;
+    private final List<Server> servers = new ArrayList<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private int ticksWithoutLeader;
+
+    /**
+     * Creates a server that does not listen yet.
+     *
+     * @param data the directory of the node, whose size the status reports
+     * @param progressInterval how often a quiet watcher may report its progress
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the tasks end with the timer
+    public EtcdServer(Replica replica, Path data, Duration progressInterval) {
+        cluster = new Cluster(replica, data);
+        watches = Watches.start(replica);
+        services = new Services(new Etcd(replica), cluster, watches);
+        definitions = services.define();
+        long progressMillis = progressInterval.toMillis();
+        timer.scheduleWithFixedDelay(watches::notifyProgress, progressMillis, progressMillis, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Listens on an address, with TLS if there is a context. Returns the port. */
+    public synchronized int listen(InetSocketAddress address, @Nullable SslContext tls) throws IOException {
+        Server server = NettyServerBuilder.forAddress(address)
+                .sslContext(tls)
+                // No call blocks.
+                .directExecutor()
+                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .permitKeepAliveTime(5, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .addServices(definitions)
+                .build();
+        servers.add(server.start());
+        return server.getPort();
+    }
+
+    private void tick() {
+        watches.wake();
+        ticksWithoutLeader = cluster.hasLeader() ? 0 : ticksWithoutLeader + 1;
+        if (ticksWithoutLeader >= TICKS_WITHOUT_LEADER_MAX) {
+            services.endStreams(EtcdError.NO_LEADER);
+        }
+    }
+
+    /** Refuses new calls, ends the streams, and gives the other calls some time. */
+    @Override
+    public synchronized void close() {
+        timer.shutdownNow();
+        servers.forEach(Server::shutdown);
+        services.endStreams(EtcdError.STOPPED);
+        try {
+            for (Server server : servers) {
+                server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        servers.forEach(Server::shutdownNow);
+    }
+}

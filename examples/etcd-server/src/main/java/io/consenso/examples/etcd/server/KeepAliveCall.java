@@ -1,0 +1,68 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.server;
+
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseKeepAliveResponse;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** A call of {@code LeaseKeepAlive}. Each renewal is a command. It takes further requests only while the client reads. */
+final class KeepAliveCall extends Call<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
+    private static final int REQUESTS_AHEAD = 256;
+
+    private final Etcd etcd;
+    private final Cluster cluster;
+    private final Consumer<Call<?, ?>> whenGone;
+
+    /** Completes when all requests so far are answered, in their order. Only the callbacks of gRPC use it. */
+    private CompletableFuture<?> answered = CompletableFuture.completedFuture(null);
+
+    private final AtomicInteger unreplaced = new AtomicInteger();
+
+    KeepAliveCall(
+            ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call,
+            Etcd etcd,
+            Cluster cluster,
+            Consumer<Call<?, ?>> whenGone) {
+        super(call);
+        this.etcd = etcd;
+        this.cluster = cluster;
+        this.whenGone = whenGone;
+        request(REQUESTS_AHEAD);
+    }
+
+    @Override
+    public void onMessage(LeaseKeepAliveRequest request) {
+        answered = answered.thenAcceptBoth(etcd.answer(request, bytes -> {}), (earlier, response) -> {
+                    respond(cluster.completeHeaderOf((LeaseKeepAliveResponse) response));
+                    unreplaced.incrementAndGet();
+                    onReady();
+                })
+                .exceptionally(failure -> {
+                    fail(failure);
+                    return null;
+                });
+    }
+
+    @Override
+    public void onReady() {
+        int count = hasRoom() ? unreplaced.getAndSet(0) : 0;
+        if (count > 0) {
+            request(count);
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        answered = answered.thenRun(() -> end(Status.OK));
+    }
+
+    @Override
+    void onGone() {
+        whenGone.accept(this);
+    }
+}

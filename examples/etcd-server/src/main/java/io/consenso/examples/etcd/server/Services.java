@@ -1,0 +1,144 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.server;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import io.consenso.examples.etcd.proto.LeaseList;
+import io.consenso.examples.etcd.store.EtcdError;
+import io.consenso.examples.etcd.store.Reads;
+import io.consenso.examples.etcd.watch.Watches;
+import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.AlarmResponse;
+import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Says which calls of etcd the server has. gRPC answers all others with {@code UNIMPLEMENTED}. Thread-safe. */
+final class Services {
+    /** With this header, a client wants to hear at once that this member has no leader, so that it can try another. */
+    private static final Metadata.Key<String> NEEDS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final MethodDescriptor<Empty, LeaseList> LEASE_LEASES = MethodDescriptor.newBuilder(
+                    ProtoUtils.marshaller(Empty.getDefaultInstance()),
+                    ProtoUtils.marshaller(LeaseList.getDefaultInstance()))
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName(LeaseGrpc.SERVICE_NAME + "/LeaseLeases")
+            .build();
+
+    private final Etcd etcd;
+    private final Cluster cluster;
+    private final Watches watches;
+    private final AtomicLong responseBytesLeft =
+            new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
+
+    /** The open streams, and whether each needs a leader. */
+    private final Map<Call<?, ?>, Boolean> streams = new ConcurrentHashMap<>();
+
+    private final Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
+
+    Services(Etcd etcd, Cluster cluster, Watches watches) {
+        this.etcd = etcd;
+        this.cluster = cluster;
+        this.watches = watches;
+    }
+
+    /** Returns the services. Call it once. */
+    List<ServerServiceDefinition> define() {
+        unary(KVGrpc.getRangeMethod(), etcd::answer);
+        unary(KVGrpc.getPutMethod(), etcd::answer);
+        unary(KVGrpc.getDeleteRangeMethod(), etcd::answer);
+        unary(KVGrpc.getTxnMethod(), etcd::answer);
+        unary(KVGrpc.getCompactMethod(), etcd::answer);
+        stream(WatchGrpc.getWatchMethod(), call -> new WatchCall(call, watches, cluster, streams::remove));
+
+        unary(LeaseGrpc.getLeaseGrantMethod(), etcd::answer);
+        unary(LeaseGrpc.getLeaseRevokeMethod(), etcd::answer);
+        stream(LeaseGrpc.getLeaseKeepAliveMethod(), call -> new KeepAliveCall(call, etcd, cluster, streams::remove));
+        read(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                false,
+                (request, reads) -> reads.timeToLive(request, System.currentTimeMillis()));
+        read(
+                LEASE_LEASES,
+                false,
+                (request, reads) -> reads.leases()
+                        .setHeader(cluster.complete(reads.header()).toByteString())
+                        .build());
+
+        read(ClusterGrpc.getMemberListMethod(), true, (request, reads) -> cluster.members(reads));
+        read(MaintenanceGrpc.getStatusMethod(), true, (request, reads) -> cluster.status(reads));
+        // etcdctl lists the alarms to check the health. This server has none.
+        unary(
+                MaintenanceGrpc.getAlarmMethod(),
+                (request, bytes) -> request.getAction() == AlarmRequest.AlarmAction.GET
+                        ? etcd.read(
+                                true,
+                                bytes,
+                                reads -> AlarmResponse.newBuilder()
+                                        .setHeader(reads.header())
+                                        .build())
+                        : CompletableFuture.failedFuture(Status.UNIMPLEMENTED
+                                .withDescription("there are no alarms")
+                                .asException()));
+        return services.values().stream()
+                .map(ServerServiceDefinition.Builder::build)
+                .toList();
+    }
+
+    /** Ends all streams, or those that need a leader. */
+    void endStreams(EtcdError error) {
+        streams.forEach((call, needsLeader) -> {
+            if (needsLeader || error != EtcdError.NO_LEADER) {
+                call.end(error.status());
+            }
+        });
+    }
+
+    private <Q, R extends Message> void read(
+            MethodDescriptor<Q, R> method, boolean mayBeOld, BiFunction<Q, Reads, R> read) {
+        unary(method, (request, bytes) -> etcd.read(mayBeOld, bytes, reads -> read.apply(request, reads)));
+    }
+
+    private <Q, R extends Message> void unary(MethodDescriptor<Q, R> method, UnaryCall.Handler<Q> handler) {
+        add(method, (call, needsLeader) -> new UnaryCall<>(call, handler, cluster, responseBytesLeft));
+    }
+
+    private <Q, R> void stream(MethodDescriptor<Q, R> method, Function<ServerCall<Q, R>, Call<Q, R>> open) {
+        add(method, (call, needsLeader) -> {
+            Call<Q, R> stream = open.apply(call);
+            streams.put(stream, needsLeader);
+            return stream;
+        });
+    }
+
+    private <Q, R> void add(MethodDescriptor<Q, R> method, BiFunction<ServerCall<Q, R>, Boolean, Call<Q, R>> start) {
+        String service = Objects.requireNonNull(method.getServiceName());
+        services.computeIfAbsent(service, ServerServiceDefinition::builder).addMethod(method, (call, headers) -> {
+            boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
+            if (needsLeader && !cluster.hasLeader()) {
+                call.close(EtcdError.NO_LEADER.status(), new Metadata());
+                return new ServerCall.Listener<Q>() {};
+            }
+            return start.apply(call, needsLeader);
+        });
+    }
+}

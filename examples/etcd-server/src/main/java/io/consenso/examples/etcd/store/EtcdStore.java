@@ -1,0 +1,133 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.store;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.CommandContext;
+import io.consenso.Schema;
+import io.consenso.examples.etcd.proto.Chore;
+import io.consenso.examples.etcd.proto.Head;
+import io.consenso.storage.rocksdb.state.RocksStateMachine;
+import io.consenso.storage.rocksdb.state.Tables;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.CompactionResponse;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.DeleteRangeResponse;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrantResponse;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseKeepAliveResponse;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseRevokeResponse;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The state machine. Its commands are the requests of etcd that write, and its replies their responses. {@link Reads} and
+ * {@link History} read its views.
+ *
+ * <p>The feed only tells that the history has grown, by its last revision. Watchers read the changes from a table, because
+ * they may start at any revision that is not compacted.
+ */
+public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Long> {
+    /** The commands, replies and events. */
+    public static final Schema<Message, Bytes, Message, Long> SCHEMA = Schema.of(
+                    new MessageCodec(
+                            PutRequest.getDefaultInstance(),
+                            TxnRequest.getDefaultInstance(),
+                            DeleteRangeRequest.getDefaultInstance(),
+                            LeaseKeepAliveRequest.getDefaultInstance(),
+                            LeaseGrantRequest.getDefaultInstance(),
+                            LeaseRevokeRequest.getDefaultInstance(),
+                            CompactionRequest.getDefaultInstance(),
+                            Member.getDefaultInstance(),
+                            Chore.getDefaultInstance()),
+                    new MessageCodec(
+                            PutResponse.getDefaultInstance(),
+                            TxnResponse.getDefaultInstance(),
+                            DeleteRangeResponse.getDefaultInstance(),
+                            LeaseKeepAliveResponse.getDefaultInstance(),
+                            LeaseGrantResponse.getDefaultInstance(),
+                            LeaseRevokeResponse.getDefaultInstance(),
+                            CompactionResponse.getDefaultInstance(),
+                            Empty.getDefaultInstance()))
+            .withEvents(Codec.LONG);
+
+    /** Creates the state machine of one replica. */
+    public EtcdStore() {
+        super(
+                SCHEMA,
+                Layout.HEAD,
+                Layout.KEYS,
+                Layout.PAST,
+                Layout.CHANGES,
+                Layout.DELETIONS,
+                Layout.SWEPT,
+                Layout.LEASES,
+                Layout.ATTACHED,
+                Layout.MEMBERS);
+    }
+
+    @Override
+    protected Message apply(Message request, Tables tables, CommandContext<Message, Long> context) {
+        Revision command = new Revision(tables);
+        Message response = answer(request, command, context);
+        Head before = command.head;
+        Head after = command.commit();
+        if (after.getRevision() > before.getRevision() || after.getDeletions() < before.getDeletions()) {
+            context.emit(after.getRevision());
+        }
+        if (after.getCompacted() > before.getCompacted() || after.getDeletions() > before.getDeletions()) {
+            scheduleChore(context);
+        }
+        return response;
+    }
+
+    private static Message answer(Message request, Revision command, CommandContext<Message, Long> context) {
+        if (request instanceof PutRequest put) {
+            return command.put(put);
+        } else if (request instanceof TxnRequest transaction) {
+            return Transaction.answer(command, transaction);
+        } else if (request instanceof DeleteRangeRequest delete) {
+            return command.delete(delete);
+        } else if (request instanceof LeaseKeepAliveRequest renewal) {
+            return Leases.renew(command, renewal.getID(), context);
+        } else if (request instanceof LeaseGrantRequest grant) {
+            return Leases.grant(command, grant, context);
+        } else if (request instanceof LeaseRevokeRequest revocation) {
+            return Leases.revoke(command, revocation.getID(), context);
+        } else if (request instanceof CompactionRequest compaction) {
+            return command.compact(compaction.getRevision());
+        } else if (request instanceof Member member) {
+            command.writes.put(Layout.MEMBERS, member.getName(), member);
+        } else if (Chores.work(command)) {
+            scheduleChore(context);
+        }
+        return Empty.getDefaultInstance();
+    }
+
+    private static void scheduleChore(CommandContext<Message, Long> context) {
+        context.schedule("chore", context.timeMillis() + 1, Chore.getDefaultInstance());
+    }
+
+    /**
+     * After a restore, clients may know revisions that the backup lacks. So the revision jumps ahead of them, to the time
+     * in microseconds, and all earlier ones count as compacted. Watchers then read the keys again.
+     */
+    @Override
+    protected void historyBegan(long timeMillis, Tables tables) {
+        Head head = new Keyspace(tables, bytes -> {}).head;
+        long revision = Math.max(head.getRevision() + 1, TimeUnit.MILLISECONDS.toMicros(timeMillis));
+        tables.put(
+                Layout.HEAD,
+                Layout.ONLY,
+                head.toBuilder().setRevision(revision).setCompacted(revision).build());
+    }
+}

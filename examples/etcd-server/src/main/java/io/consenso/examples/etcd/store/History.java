@@ -1,0 +1,75 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.store;
+
+import io.consenso.examples.etcd.proto.Change;
+import io.consenso.examples.etcd.proto.Version;
+import io.consenso.storage.rocksdb.state.TableReader;
+import io.etcd.jetcd.api.Event;
+import java.util.stream.Stream;
+
+/** The changes of the keys in one view of an {@link EtcdStore}, in order. */
+public final class History {
+    /** One put or delete of one key. */
+    public final class Entry {
+        private final Place place;
+        private final Version previous;
+        private final Event event;
+
+        private Entry(Place place, Change change) {
+            this.place = place;
+            previous = change.getPrevious();
+            event = Event.newBuilder()
+                    .setType(change.getVersion().getNumber() > 0 ? Event.EventType.PUT : Event.EventType.DELETE)
+                    .setKv(new Row(Layout.string(place.key()), change.getVersion()).with(change.getValue()))
+                    .build();
+        }
+
+        /** Returns its position. */
+        public Place place() {
+            return place;
+        }
+
+        /** Returns the event without the previous value. */
+        public Event event() {
+            return event;
+        }
+
+        /** Returns the event with the previous value, if the key had one. */
+        public Event eventWithPrevious() {
+            Row row = new Row(event.getKv().getKey(), previous);
+            return previous.getNumber() == 0
+                    ? event
+                    : event.toBuilder().setPrevKv(row.with(keys.value(row))).build();
+        }
+    }
+
+    private final Keyspace keys;
+
+    /** Reads this view. */
+    public History(TableReader view) {
+        keys = new Keyspace(view, bytes -> {});
+    }
+
+    /** Returns the newest revision. */
+    public long revision() {
+        return keys.revision();
+    }
+
+    /** Returns the first revision from which all changes are kept. */
+    public long compacted() {
+        return keys.head.getCompacted();
+    }
+
+    /** Returns the first revision whose changes cannot be read yet. A large delete holds it back for a while. */
+    public long end() {
+        return keys.deletions.isEmpty() ? revision() + 1 : keys.deletions.get(0).getRevision();
+    }
+
+    /** Returns the changes from a position on, which lies between {@link #compacted} and {@link #end}. */
+    public Stream<Entry> from(Place first) {
+        return keys.tables
+                .scan(Layout.CHANGES.all().from(first).until(Place.startOf(end())))
+                .map(row -> new Entry(row.getKey(), row.getValue()));
+    }
+}

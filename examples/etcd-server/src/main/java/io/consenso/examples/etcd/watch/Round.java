@@ -1,0 +1,76 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.watch;
+
+import com.google.protobuf.ByteString;
+import io.consenso.examples.etcd.store.History;
+import io.consenso.examples.etcd.store.KeyRange;
+import io.consenso.examples.etcd.store.Place;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The history in one round. Watchers at the same position share the changes that it reads. */
+final class Round {
+    private static final int BATCH_BYTES = 256 << 10;
+    private static final int ENTRY_BYTES = 128;
+    private static final int BATCHES_MAX = 16;
+
+    /**
+     * Consecutive changes.
+     *
+     * @param byKey the numbers of the entries for each key
+     * @param end the position behind them
+     */
+    record Batch(List<History.Entry> entries, NavigableMap<ByteString, List<Integer>> byKey, Place end) {
+        List<History.Entry> within(KeyRange range) {
+            Map<ByteString, List<Integer>> found = range.within(byKey);
+            return found.isEmpty()
+                    ? List.of()
+                    : found.values().stream()
+                            .flatMap(List::stream)
+                            .sorted()
+                            .map(entries::get)
+                            .toList();
+        }
+    }
+
+    final History history;
+
+    private final Map<Place, Batch> batches = new HashMap<>();
+
+    Round(History history) {
+        this.history = history;
+    }
+
+    Batch from(Place first) {
+        if (batches.size() == BATCHES_MAX && !batches.containsKey(first)) {
+            batches.clear();
+        }
+        return batches.computeIfAbsent(first, this::read);
+    }
+
+    private Batch read(Place first) {
+        List<History.Entry> entries = new ArrayList<>();
+        NavigableMap<ByteString, List<Integer>> byKey = new TreeMap<>(KeyRange.ORDER);
+        long bytes = 0;
+        for (Iterator<History.Entry> scan = history.from(first).iterator(); scan.hasNext(); ) {
+            History.Entry entry = scan.next();
+            if (bytes >= BATCH_BYTES) {
+                long revision = entry.place().revision();
+                boolean continues =
+                        revision == entries.get(entries.size() - 1).place().revision();
+                return new Batch(entries, byKey, continues ? entry.place() : Place.startOf(revision));
+            }
+            byKey.computeIfAbsent(entry.event().getKv().getKey(), key -> new ArrayList<>())
+                    .add(entries.size());
+            entries.add(entry);
+            bytes += entry.event().getSerializedSize() + ENTRY_BYTES;
+        }
+        return new Batch(entries, byKey, Place.startOf(history.end()));
+    }
+}

@@ -1,0 +1,160 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd.watch;
+
+import com.google.protobuf.ByteString;
+import io.consenso.examples.etcd.store.History;
+import io.consenso.examples.etcd.store.KeyRange;
+import io.consenso.examples.etcd.store.NewerFields;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** The watchers of one call of {@code Watch}. Its public methods are thread-safe; the rounds do all else. */
+public final class WatchStream {
+    /** The connection to a client. */
+    public interface Output {
+        /** Returns whether the client reads. If not, call {@link Watches#wake} when it does again. */
+        boolean isReady();
+
+        /** Sends a response, whose header has only the revision. */
+        void send(WatchResponse.Builder response);
+
+        /** Tells that a request is handled, so that another one may be received. */
+        void handled();
+
+        /** Ends the stream with an error. */
+        void fail(Throwable cause);
+    }
+
+    private static final int WATCHERS_MAX = 100_000;
+
+    /** The id in a response to the whole stream, and in a refusal. */
+    private static final long NO_WATCHER = -1;
+
+    private final Watches watches;
+    private final Output output;
+    private final Queue<WatchRequest> requests = new ConcurrentLinkedQueue<>();
+
+    /** The watchers, in the order in which they get their turn. */
+    private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
+
+    private volatile boolean isProgressDue;
+    private long progressRequests;
+    private long nextId;
+
+    WatchStream(Watches watches, Output output) {
+        this.watches = watches;
+        this.output = output;
+    }
+
+    /** Queues a request of the client. */
+    public void receive(WatchRequest request) {
+        requests.add(request);
+        watches.wake();
+    }
+
+    /** Ends all watchers without a response. */
+    public void close() {
+        watches.remove(this);
+    }
+
+    void fail(Throwable cause) {
+        close();
+        output.fail(cause);
+    }
+
+    void notifyProgress() {
+        isProgressDue = true;
+    }
+
+    /** Gives each watcher a turn while the client reads. Returns whether a further round would find work. */
+    boolean serve(Round round) {
+        if (isProgressDue) {
+            isProgressDue = false;
+            watchers.values().forEach(Watcher::notifyProgress);
+        }
+        while (!requests.isEmpty() && output.isReady() && (watchers.isEmpty() || !first().isInFragments())) {
+            handle(requests.remove(), round.history);
+            output.handled();
+        }
+        boolean isBehind = false;
+        for (int turns = watchers.size(); turns > 0 && output.isReady(); turns--) {
+            Watcher watcher = first();
+            boolean continues = watcher.advance(round);
+            if (continues && watcher.isInFragments()) {
+                // Clients join consecutive fragments, so nothing else may come between them.
+                return output.isReady();
+            }
+            watchers.remove(watcher.id);
+            if (continues) {
+                watchers.put(watcher.id, watcher);
+                isBehind |= watcher.isBehind(round.history);
+            }
+        }
+        answerProgress(round.history);
+        return (isBehind || !requests.isEmpty()) && output.isReady();
+    }
+
+    private Watcher first() {
+        return watchers.values().iterator().next();
+    }
+
+    private void handle(WatchRequest request, History history) {
+        if (request.hasCreateRequest()) {
+            create(request.getCreateRequest(), history.revision());
+        } else if (request.hasProgressRequest()) {
+            progressRequests++;
+        } else if (request.hasCancelRequest()
+                && watchers.remove(request.getCancelRequest().getWatchId()) != null) {
+            output.send(Watcher.response(request.getCancelRequest().getWatchId(), history.revision())
+                    .setCanceled(true));
+        }
+    }
+
+    private void create(WatchCreateRequest request, long revision) {
+        long id = NewerFields.watchId(request);
+        Optional<String> refusal = refusal(request, id);
+        if (refusal.isPresent()) {
+            output.send(Watcher.response(NO_WATCHER, revision)
+                    .setCreated(true)
+                    .setCanceled(true)
+                    .setCancelReason(refusal.get()));
+            return;
+        }
+        if (id == 0) {
+            do {
+                id = nextId++;
+            } while (watchers.containsKey(id));
+        }
+        // etcd watches the smallest key in place of an empty one.
+        WatchCreateRequest watched = request.getKey().isEmpty()
+                ? request.toBuilder().setKey(ByteString.copyFrom(new byte[1])).build()
+                : request;
+        watchers.put(id, new Watcher(id, watched, revision, output));
+        output.send(Watcher.response(id, revision).setCreated(true));
+    }
+
+    private Optional<String> refusal(WatchCreateRequest request, long id) {
+        if (new KeyRange(request.getKey(), request.getRangeEnd()).isEmpty()) {
+            return Optional.of("mvcc: watcher range is empty");
+        } else if (id != 0 && watchers.containsKey(id)) {
+            return Optional.of("mvcc: duplicate watch ID provided on the WatchStream");
+        }
+        return watchers.size() < WATCHERS_MAX ? Optional.empty() : Optional.of("too many watchers on this stream");
+    }
+
+    /** The response speaks for all watchers, so it waits until each is current. */
+    private void answerProgress(History history) {
+        if (progressRequests > 0 && watchers.values().stream().allMatch(watcher -> watcher.isCurrent(history))) {
+            for (; progressRequests > 0 && output.isReady(); progressRequests--) {
+                output.send(Watcher.response(NO_WATCHER, history.revision()));
+            }
+        }
+    }
+}
