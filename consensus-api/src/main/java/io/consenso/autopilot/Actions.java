@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.autopilot;
 
+import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.Status;
+import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,6 +32,7 @@ final class Actions {
     private final Map<Step, Attempt> attempts = new HashMap<>();
 
     private OptionalLong waitsSinceNanos = OptionalLong.empty();
+    private CompletableFuture<Bytes> waking = CompletableFuture.completedFuture(Bytes.EMPTY);
     private Optional<String> logged = Optional.empty();
 
     /**
@@ -75,6 +78,13 @@ final class Actions {
                         .map(text -> failure.map(why -> text + ", but that fails: " + why)
                                 .orElse(text)),
                 nowNanos);
+    }
+
+    /** A replica that sleeps does not notice that its leader has lost its data, so no leader would take the next step. */
+    void wakeReplica() {
+        if (waking.isDone()) {
+            waking = NodeAccess.wake(replica);
+        }
     }
 
     private long waitedNanos(Step step, long nowNanos) {

@@ -9,7 +9,9 @@ import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.Internal;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.runtime.internal.node.NodeResources;
+import io.consenso.runtime.internal.request.Reads;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What the partitions need of a node, besides its replicas. Thread-safe. */
+/** What the partitions and the autopilot need of a node, besides its replicas. Thread-safe. */
 @Internal
 public final class NodeAccess {
     /** The runtime's hard state has no such field, so tools take a record for a group without data. */
@@ -105,6 +107,11 @@ public final class NodeAccess {
     /** Lets the replica close without a snapshot, because its data is about to be deleted. */
     public void skipLastSnapshot(Replica replica) {
         replica.skipLastSnapshot();
+    }
+
+    /** Wakes the group by a read that the state machine does not see. The future completes when that has ended. */
+    public static CompletableFuture<Bytes> wake(Replica replica) {
+        return replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE);
     }
 
     /** Passes a frame of a client in this process to the replica of the group, if there is one. Never blocks. */

@@ -70,6 +70,21 @@ class PartitionLossTest extends PartitionedTest {
     }
 
     @Test
+    void aLostDiskIsFilledAgainWhileThePartitionSleeps() {
+        prepare(1);
+        cluster.options.sleepAfter(Duration.ofSeconds(1));
+        PeerId leader = cluster.found(1, 2, 3).partitions().get(0).leader().orElseThrow();
+        cluster.run(3_000);
+        cluster.simulation.network().disconnectHints(0);
+        cluster.wipe(PartitionedCluster.number(leader));
+        cluster.boot(PartitionedCluster.number(leader));
+        cluster.run(10_000);
+        assertThat(cluster.on(PartitionedCluster.number(leader)).replicas())
+                .as(cluster::describe)
+                .hasSize(1);
+    }
+
+    @Test
     void aNodeThatWasAwayDeletesOnlyWhatThePartitionConfirms() {
         prepare(12);
         Placement before = cluster.found(1, 2, 3, 4, 5, 6);
