@@ -160,7 +160,10 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
      */
     public static final class Builder {
         private static final int COPIES_MAX = 9;
-        private static final int LIBRARY_VERSION_MIN = 3;
+
+        /** Below it, the directory could not refuse the commands of clients. */
+        private static final int LIBRARY_VERSION_MIN = 4;
+
         private static final Duration LONGEST = Duration.ofDays(365);
         private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -223,7 +226,7 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
 
         /**
          * Sets the options of each replica. Its deadline and its limits also hold for the calls of this node to each partition.
-         * They must have no preferred leaders, and at least version 3 of the library.
+         * They must have no preferred leaders, and at least version 4 of the library.
          */
         public Builder options(ReplicaOptions replicas) {
             if (!replicas.preferredLeaders().isEmpty()) {

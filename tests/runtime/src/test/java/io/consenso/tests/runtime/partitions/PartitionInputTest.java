@@ -154,7 +154,7 @@ class PartitionInputTest extends PartitionedTest {
         assertThatThrownBy(() -> builder.drainTimeout(Duration.ofSeconds(-1))).hasMessageContaining("drainTimeout");
         assertThatThrownBy(() -> builder.moveFromSilentNodeAfter(Duration.ZERO)).hasMessageContaining("positive");
         assertThatThrownBy(() -> builder.options(
-                        ReplicaOptions.builder().libraryVersion(2).build()))
+                        ReplicaOptions.builder().libraryVersion(3).build()))
                 .hasMessageContaining("libraryVersion");
         assertThatThrownBy(() -> builder.options(ReplicaOptions.builder()
                         .preferredLeaders(List.of(PeerId.of("a")))
