@@ -43,7 +43,10 @@ final class Locator {
     private final Map<String, PeerId> aliases = new HashMap<>();
 
     private List<NodeEntry> directory = List.of();
+
+    /** A node keeps itself here, because it always answers. */
     private Optional<PeerId> lastHeard;
+
     private int turn;
 
     /** @param replies carries the frames of the replicas in this process to their clients */
@@ -93,7 +96,9 @@ final class Locator {
         if (!from.value().equals(answer.getSelf())) {
             aliases.put(answer.getSelf(), from);
         }
-        lastHeard = Optional.of(from);
+        if (!channel.isNode()) {
+            lastHeard = Optional.of(from);
+        }
         if (answer.getDirectoryCount() > 0) {
             directory = answer.getDirectoryList();
         }
