@@ -4,34 +4,49 @@ package io.consenso.partitions.internal.node;
 
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
+import io.consenso.engine.EngineFactory;
 import io.consenso.partitions.internal.base.Settings;
+import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
-/** Calls the application's factory of state machines, and notices its mistakes. One thread at a time creates; any reads. */
-final class CheckedFactory implements Application.Machines {
+/** Calls the application's factories, and notices their mistakes. One thread at a time creates; any reads. */
+final class CheckedFactory {
     private final Settings settings;
     private final Host host;
-    private final Application.Machines factory;
+    private final Application application;
     private final List<WeakReference<ReplicatedState>> created = new ArrayList<>();
     private volatile Optional<Call> running = Optional.empty();
 
     private record Call(int partition, long beganNanos) {}
 
-    CheckedFactory(Settings settings, Host host, Application.Machines factory) {
+    private interface Factory<T> {
+        T create(int partition) throws IOException;
+    }
+
+    CheckedFactory(Settings settings, Host host, Application application) {
         this.settings = settings;
         this.host = host;
-        this.factory = factory;
+        this.application = application;
+    }
+
+    EngineFactory<?> engine() {
+        return application.engine();
+    }
+
+    Optional<ReplicaListener> listener(int partition) throws IOException {
+        Optional<IntFunction<ReplicaListener>> factory = application.listeners();
+        return factory.isPresent() ? Optional.of(call(partition, factory.get()::apply)) : Optional.empty();
     }
 
     /** Refuses an object that a replica has had, because the next one would apply its log on top of that state. */
-    @Override
-    public ReplicatedState create(int partition) throws IOException {
-        ReplicatedState machine = call(partition);
+    ReplicatedState machine(int partition) throws IOException {
+        ReplicatedState machine = call(partition, application.machines()::create);
         created.removeIf(earlier -> earlier.refersTo(null));
         if (machine == null || created.stream().anyMatch(earlier -> earlier.refersTo(machine))) {
             throw new IllegalStateException("the factory must return a new state machine in each call");
@@ -40,7 +55,7 @@ final class CheckedFactory implements Application.Machines {
         return machine;
     }
 
-    private ReplicatedState call(int partition) throws IOException {
+    private <T> T call(int partition, Factory<T> factory) throws IOException {
         running = Optional.of(new Call(partition, host.nanoTime()));
         try {
             return factory.create(partition);

@@ -33,7 +33,7 @@ final class LocalReplicas {
     private static final int ALL_GROUPS = 1 << 20;
 
     private final Settings settings;
-    private final Application application;
+    private final CheckedFactory factory;
     private final Node node;
     private final NodeAccess access;
     private final ConcurrentNavigableMap<Integer, HeldReplica> running = new ConcurrentSkipListMap<>();
@@ -41,9 +41,9 @@ final class LocalReplicas {
     /** The nodes of this set. Without {@code servesClients}, they are the only clients. */
     private final Set<PeerId> nodes = ConcurrentHashMap.newKeySet();
 
-    LocalReplicas(Settings settings, Application application, Node node, NodeAccess access) {
+    LocalReplicas(Settings settings, CheckedFactory factory, Node node, NodeAccess access) {
         this.settings = settings;
-        this.application = application;
+        this.factory = factory;
         this.node = node;
         this.access = access;
         nodes.add(node.self());
@@ -66,7 +66,7 @@ final class LocalReplicas {
         boolean isDirectory = partition == Names.DIRECTORY;
         String group = settings.group(partition);
         Replica.Builder replica = node.replica(group)
-                .engine(application.engine())
+                .engine(factory.engine())
                 .options(
                         isDirectory
                                 ? directoryOptions()
@@ -74,16 +74,15 @@ final class LocalReplicas {
                                         .servesClients(true)
                                         .build())
                 .listener(new Changes(onChange));
-        application
-                .listeners()
-                .filter(any -> !isDirectory)
-                .ifPresent(listeners -> replica.listener(listeners.apply(partition)));
+        if (!isDirectory) {
+            factory.listener(partition).ifPresent(replica::listener);
+        }
         try {
             HeldReplica held = new HeldReplica(
                     partition,
                     isDirectory
                             ? new DirectoryMachine()
-                            : application.machines().create(partition),
+                            : factory.machine(partition),
                     replica,
                     settings.autopilots().withMayFound(mayFound),
                     test -> access.restrictClients(group, test),

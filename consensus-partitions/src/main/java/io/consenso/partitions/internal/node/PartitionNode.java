@@ -74,9 +74,8 @@ public final class PartitionNode {
         host = node.host();
         access = new NodeAccess(node);
         store = new LocalStore(settings, access, node.self());
-        CheckedFactory factory = new CheckedFactory(settings, host, application.machines());
-        replicas = new LocalReplicas(
-                settings, new Application(application.engine(), factory, application.listeners()), node, access);
+        CheckedFactory factory = new CheckedFactory(settings, host, application);
+        replicas = new LocalReplicas(settings, factory, node, access);
         channel = new Channel(
                 node.transport(), host.lane(settings.names().set() + "-partitions"), settings.names(), true);
         reader = new ListReader(settings, wanted, node, replicas::addNode);

@@ -95,6 +95,25 @@ class PartitionMistakesTest extends PartitionedTest {
     }
 
     @Test
+    void aFactoryOfListenersThatThrowsAnErrorIsReportedAndTriedAgain() {
+        prepare(1);
+        cluster.found(1, 2, 3);
+        AtomicBoolean fails = new AtomicBoolean(true);
+        cluster.settings = (number, builder) -> builder.listener(partition -> {
+            if (fails.get()) {
+                throw new AssertionError("not written yet");
+            }
+            return new ReplicaListener() {};
+        });
+        cluster.want(1, 2, 4);
+        cluster.boot(4);
+        cluster.run(5_000);
+        assertThat(cluster.on(1).advice().orElse("")).contains("n4: cannot run orders.0-of-1", "not written yet");
+        fails.set(false);
+        cluster.awaitSettled();
+    }
+
+    @Test
     void aFactoryThatBlocksIsReported() {
         prepare(1);
         cluster.found(1, 2, 3);
