@@ -27,7 +27,7 @@ final class PartitionMutantTest extends MutantTest {
                         "serves-during-the-founding",
                         "A partition serves only after the directory has stored the ids.",
                         "Agent",
-                        "(confirmedId != null && confirmedId == groupId)",
+                        "confirmedId != null && confirmedId == groupId",
                         "groupId != 0"),
                 mutant(
                         "deletes-on-the-word-of-the-directory",

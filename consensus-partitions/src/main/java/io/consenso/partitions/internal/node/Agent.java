@@ -80,6 +80,7 @@ final class Agent {
     private volatile Map<Integer, Duty> duties = Map.of();
     private volatile Published published;
     private volatile Optional<String> recordFailure = Optional.empty();
+    private volatile boolean isReplaced;
     private volatile boolean isClosed;
 
     // Lane only.
@@ -138,6 +139,18 @@ final class Agent {
     void promise(List<NodeEntry> founders) {
         promised = founders;
         wake();
+    }
+
+    /** Sets whether a restore on other nodes has replaced the partitions of this one. Then none of them serves. */
+    void setReplaced(boolean isNow) {
+        if (isReplaced != isNow) {
+            isReplaced = isNow;
+            visitSoon(replicas.all().keySet());
+        }
+    }
+
+    boolean isReplaced() {
+        return isReplaced;
     }
 
     void consume(int partition, String name, FeedHandler<Bytes> handler) {
@@ -385,7 +398,8 @@ final class Agent {
         Long confirmedId = store.confirmed().get(partition);
         long groupId = held.replica().identity().map(GroupIdentity::groupId).orElse(0L);
         // Rule 2: it serves only the group whose id the directory has stored.
-        held.setServes(partition == Names.DIRECTORY || (confirmedId != null && confirmedId == groupId));
+        boolean isConfirmed = confirmedId != null && confirmedId == groupId;
+        held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced));
         Holding.Builder holding = held.describe(status);
         Duty duty = duties.get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER

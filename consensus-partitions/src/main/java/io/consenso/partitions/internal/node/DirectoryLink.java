@@ -5,7 +5,6 @@ package io.consenso.partitions.internal.node;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
-import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.partitions.internal.base.Channel;
@@ -21,6 +20,7 @@ import io.consenso.partitions.proto.NodeState;
 import io.consenso.partitions.proto.Packet;
 import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.Report;
+import io.consenso.runtime.NodeAccess;
 import io.consenso.spi.Host;
 import java.util.Collection;
 import java.util.HashSet;
@@ -52,6 +52,7 @@ final class DirectoryLink {
     private final Agent agent;
     private final ListReader reader;
     private final Bootstrap bootstrap;
+    private final OtherDirectories others;
 
     /** The nodes that have got a report in this interval. */
     private final Set<PeerId> tried = new HashSet<>();
@@ -70,6 +71,7 @@ final class DirectoryLink {
     private int searches;
     private volatile Optional<String> advice = Optional.of("looks for the directory");
     private volatile Optional<String> refusal = Optional.empty();
+    private volatile Optional<String> ofOthers = Optional.empty();
 
     private record Leading(HeldReplica held, long epoch, Controller controller) {}
 
@@ -90,6 +92,7 @@ final class DirectoryLink {
         this.reader = reader;
         self = channel.transport().self();
         bootstrap = new Bootstrap(settings, self, store, agent);
+        others = new OtherDirectories(store, replicas);
         sequence = host.random().nextLong();
         answered = sequence;
     }
@@ -97,6 +100,11 @@ final class DirectoryLink {
     /** Returns what the directory waits for, or why this node has none. Any thread. */
     Optional<String> advice() {
         return advice;
+    }
+
+    /** Returns a line about wanted nodes that follow another directory. Any thread. */
+    Optional<String> ofOtherDirectories() {
+        return ofOthers;
     }
 
     /** Returns why the directory does not accept this node. Any thread. */
@@ -119,6 +127,8 @@ final class DirectoryLink {
 
     void tick() {
         tried.clear();
+        judgeOthers();
+        greet(others.nodes());
         followLeadership();
         controller().ifPresent(controller -> {
             controller.tick();
@@ -134,8 +144,15 @@ final class DirectoryLink {
         leader.ifPresentOrElse(this::report, this::search);
     }
 
+    private void judgeOthers() {
+        others.retain(reader.get().members().keySet());
+        ofOthers = others.advice(self.value());
+        agent.setReplaced(!others.successors().isEmpty());
+    }
+
     private void followLeadership() {
-        Optional<HeldReplica> held = replicas.find(Names.DIRECTORY);
+        // Without replies, the other nodes of a replaced directory greet all wanted nodes, and so hear of the restore.
+        Optional<HeldReplica> held = replicas.find(Names.DIRECTORY).filter(any -> !agent.isReplaced());
         Optional<Status> status = held.map(own -> own.replica().status())
                 .filter(now -> now.role() == Role.LEADER && now.fault().isEmpty());
         if (leading.isPresent()
@@ -161,7 +178,7 @@ final class DirectoryLink {
         if (waking.isDone()) {
             replicas.find(Names.DIRECTORY)
                     .filter(held -> held.replica().status().leader().isPresent())
-                    .ifPresent(held -> waking = held.replica().query(Bytes.EMPTY, ReadMode.LINEARIZABLE));
+                    .ifPresent(held -> waking = NodeAccess.wake(held.replica()));
         }
     }
 
@@ -218,6 +235,7 @@ final class DirectoryLink {
 
     void onHello(PeerId from, Hello hello) {
         bootstrap.onHello(from.value(), hello);
+        others.onHello(from.value(), hello);
         if (hello.getKnowsDirectory()
                 && !reader.get().members().containsKey(from.value())
                 && unwanted.size() < UNWANTED_MAX) {
@@ -225,10 +243,12 @@ final class DirectoryLink {
                     channel.connect(Channel.entry(from.value(), hello.getState().getAddress())));
         }
         if (!hello.getAnswer()) {
-            channel.send(
-                    from,
-                    Packet.newBuilder().setHello(hello().setAnswer(true).setAskedAtNanos(hello.getAskedAtNanos())));
+            Hello.Builder answer = hello().setAnswer(true)
+                    .setAskedAtNanos(hello.getAskedAtNanos())
+                    .addAllRestored(others.restoredFor(from.value(), agent.duties().values()));
+            channel.send(from, Packet.newBuilder().setHello(answer));
         }
+        judgeOthers();
         if (!hello.getLeader().getId().equals(from.value())) {
             leader = leader.filter(known -> !known.equals(from));
         }

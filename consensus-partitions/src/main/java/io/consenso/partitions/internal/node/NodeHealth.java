@@ -29,7 +29,8 @@ record NodeHealth(
     Optional<String> advice() {
         return Stream.of(
                         factory.problem().or(agent::problem).map(problem -> self + ": " + problem),
-                        link.advice(),
+                        link.ofOtherDirectories(),
+                        link.advice().filter(any -> !agent.isReplaced()),
                         ofBackup(),
                         mayNotFound())
                 .flatMap(Optional::stream)
@@ -99,7 +100,9 @@ record NodeHealth(
     }
 
     private Optional<String> problem(SortedMap<Integer, String> problems) {
-        if (link.refusal().isPresent()) {
+        if (agent.isReplaced()) {
+            return Optional.of("its data is outdated");
+        } else if (link.refusal().isPresent()) {
             return Optional.of("the directory refuses this node");
         } else if (!store.record().getFounded()) {
             return Optional.of("the partitions are not founded, or this node has not joined them yet");

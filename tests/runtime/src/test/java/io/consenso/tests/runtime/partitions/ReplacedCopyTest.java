@@ -5,11 +5,12 @@ package io.consenso.tests.runtime.partitions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.ReadMode;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node returns with data that a restore has replaced. With one copy, it is a majority of the old history. */
+/** A node returns with data that a restore has replaced. With one copy, it alone is a majority of the old history. */
 @Tag("long")
 class ReplacedCopyTest extends PartitionedTest {
     private int foundOneCopy() {
@@ -29,9 +30,56 @@ class ReplacedCopyTest extends PartitionedTest {
         cluster.found(5, 6, 7);
         cluster.want(former, 5, 6, 7);
         cluster.boot(former);
-        awaitAdvice(former, "leads another directory");
+        awaitAdvice(former, "a restore has replaced");
         cluster.run(2_000);
-        assertThat(cluster.on(former).health().problem().orElse("")).contains("leads another directory");
+        assertThat(cluster.on(former).health().problem().orElse("")).contains("a restore has replaced");
+        assertThat(cluster.on(former).replicas()).isEmpty();
+    }
+
+    /** The nodes 1 to 3 stop with their data, and 4 to 6 continue from a backup. */
+    private void replaceAllNodes() {
+        prepare(2);
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+        List<byte[]> backups = all().mapToObj(cluster::backup).toList();
+        cluster.crash(1, 2, 3);
+        all().forEach(partition -> cluster.restore(4, partition, backups.get(partition)));
+        cluster.found(4, 5, 6);
+        addToAll(cluster.member(4), 2);
+        addToAll(cluster.member(4), 3);
+    }
+
+    @Test
+    void aMajorityThatReturnsWithItsDirectoryAcknowledgesNothing() {
+        replaceAllNodes();
+        cluster.want(1, 2, 3, 4, 5, 6);
+        cluster.boot(1, 2, 3);
+        addToAll(cluster.client(1), 4);
+        addToAll(cluster.member(2), 5);
+        assertThat(cluster.on(3).health().problem().orElse("")).contains("a restore has replaced");
+        assertThat(cluster.on(4).health().isReady()).isTrue();
+        awaitAdvice(4, "follow another directory");
+        assertThat(cluster.deletions()).isEmpty();
+    }
+
+    @Test
+    void aMajorityServesUntilItHearsOfTheRestoreAndAgainIfTheOperatorChoosesIt() {
+        replaceAllNodes();
+        cluster.simulation.network().partition(IntStream.of(4, 5, 6).mapToObj(PartitionedCluster::n).toList());
+        cluster.boot(1, 2, 3);
+        cluster.run(3_000);
+        addToAll(cluster.member(1), 2);
+
+        cluster.simulation.network().heal();
+        cluster.run(2_000);
+        assertThat(IntStream.of(1, 2, 3)).allMatch(node -> cluster.on(node).replicas().isEmpty());
+
+        cluster.crash(4, 5, 6);
+        cluster.run(2_000);
+        assertThat(cluster.on(1).replicas()).isEmpty();
+        cluster.want(1, 2, 3);
+        cluster.awaitSettled();
+        addToAll(cluster.client(1), 3);
     }
 
     /** Restores the partition on a new node, and lets the former holder return. */
