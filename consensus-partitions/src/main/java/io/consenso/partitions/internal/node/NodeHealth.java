@@ -58,8 +58,23 @@ record NodeHealth(
                 : Optional.empty();
     }
 
-    /** @param hasDirectory whether the directory answers; without it, no further copy comes */
-    Health health(boolean hasDirectory) {
+    /** Returns whether the node serves all that is planned for it. Backups that have not begun to spread do not count. */
+    boolean hasShare() {
+        return agent.duties().values().stream()
+                        .filter(duty -> duty.getPartition() != Names.DIRECTORY && duty.hasIdentity())
+                        .anyMatch(duty -> duty.getHoldersList().contains(self)
+                                && (duty.getHoldersCount() > 1 || duty.getIdentity().getHistoryId() == 0))
+                && health(true, false).isReady();
+    }
+
+    /**
+     * Returns the health of the copies.
+     *
+     * @param hasDirectory whether the directory answers; without it, no further copy comes
+     * @param hasHadShare whether {@link #hasShare} was true before. Then missing copies do not count, because all nodes may get
+     *     some at the same time
+     */
+    Health health(boolean hasDirectory, boolean hasHadShare) {
         Map<Integer, Duty> duties = agent.duties();
         SortedMap<Integer, String> problems = new TreeMap<>();
         for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {
@@ -71,7 +86,7 @@ record NodeHealth(
                 return new Health(false, health.problem().map(problem -> settings.group(partition) + ": " + problem));
             }
             Duty duty = duties.get(partition);
-            if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty)) {
+            if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty, hasHadShare)) {
                 health.problem()
                         .or(() -> held.serves() ? Optional.empty() : Optional.of("the directory has not confirmed it"))
                         .ifPresent(problem -> problems.put(partition, problem));
@@ -79,14 +94,14 @@ record NodeHealth(
         }
         duties.values().stream()
                 .filter(duty ->
-                        isNeeded(duty) && replicas.find(duty.getPartition()).isEmpty())
+                        isNeeded(duty, hasHadShare) && replicas.find(duty.getPartition()).isEmpty())
                 .forEach(duty -> problems.put(duty.getPartition(), "not started"));
         // Rule 5: the partitions serve without the directory.
         problems.remove(Names.DIRECTORY);
         return new Health(
                 true,
                 problem(problems)
-                        .or(() -> hasDirectory && agent.assignment().getAwaitsCopies()
+                        .or(() -> hasDirectory && !hasHadShare && agent.assignment().getAwaitsCopies()
                                 ? Optional.of("waits for partitions that have too few copies")
                                 : Optional.empty())
                         .map(problem ->
@@ -94,9 +109,9 @@ record NodeHealth(
     }
 
     /** A copy that only moves here is not needed yet. One that replaces a lost copy is. */
-    private boolean isNeeded(Duty duty) {
+    private boolean isNeeded(Duty duty, boolean hasHadShare) {
         return duty.getWantedList().contains(self)
-                && (duty.getHoldersList().contains(self) || duty.getHoldersCount() < settings.copies());
+                && (duty.getHoldersList().contains(self) || (!hasHadShare && duty.getHoldersCount() < settings.copies()));
     }
 
     private Optional<String> problem(SortedMap<Integer, String> problems) {

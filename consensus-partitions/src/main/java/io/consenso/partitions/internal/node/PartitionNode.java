@@ -58,6 +58,7 @@ public final class PartitionNode {
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private volatile boolean hasDirectory;
+    private volatile boolean hasHadShare;
     private volatile boolean isDraining;
     private volatile boolean isClosed;
 
@@ -123,7 +124,7 @@ public final class PartitionNode {
         if (isClosed) {
             return new Health(false, Optional.of("closed"));
         }
-        Health copies = health.health(hasDirectory);
+        Health copies = health.health(hasDirectory, hasHadShare);
         return copies.isReady() ? router.health() : copies;
     }
 
@@ -149,6 +150,7 @@ public final class PartitionNode {
     private void tick() {
         link.tick();
         hasDirectory = link.leader().isPresent();
+        hasHadShare = hasHadShare || (hasDirectory && health.hasShare());
         logAdvice();
         if (isDraining && isDrained()) {
             drained.complete(true);

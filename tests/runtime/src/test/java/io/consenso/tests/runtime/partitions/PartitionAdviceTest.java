@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -155,5 +156,20 @@ class PartitionAdviceTest extends PartitionedTest {
                         .hasSize(10)
                         .allMatch(replica ->
                                 replica.status().membership().voters().size() == 3));
+    }
+
+    @Test
+    void nodesThatServeStayReadyWhileTheyGetFurtherCopies() {
+        foundHeavy(4, node -> {});
+        cluster.found(new int[] {1, 2, 3, 4}, 4);
+        cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(4));
+        for (int node = 1; node <= 4; node++) {
+            cluster.crash(node);
+            cluster.boot(node);
+            cluster.run(4_000);
+        }
+        assertThat(holders(cluster.awaitPlacement(any -> true))).allMatch(each -> each.size() == 3);
+        assertThat(Stream.of(1, 2, 3).map(node -> cluster.on(node).health().problem())).allMatch(Optional::isEmpty);
+        assertBalanced(cluster.awaitSettled());
     }
 }
