@@ -127,7 +127,7 @@ class NodeCommandTest {
                         "--partitions=4", "3 copies need as many nodes, but --peers has 1",
                         "--partitions=4 --witnesses=a", "--witnesses is for one group",
                         "--partitions=4 --join", "--join is for one group",
-                        "--partitions=4 --copies=1 --library-version=2", "libraryVersion of at least 3",
+                        "--partitions=4 --copies=1 --library-version=2", "libraryVersion of at least 4",
                         "--partitions=4 --copies=1 --move-from-silent-node-after=300",
                                 "without a unit is in milliseconds")
                 .forEach((flags, message) ->
