@@ -1,7 +1,7 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
 /** Spreads a state over more nodes than hold each part of it. Start with {@link io.consenso.partitions.Partitions}. */
-@SuppressWarnings("module") // the command line is compiled later
+@SuppressWarnings("module") // the modules that use the internals are compiled later
 module io.consenso.partitions {
     requires transitive io.consenso.api;
     requires static org.jspecify;
@@ -10,7 +10,10 @@ module io.consenso.partitions {
 
     exports io.consenso.partitions;
     exports io.consenso.partitions.internal.base to
-            consensus.cli;
+            consensus.cli,
+            io.consenso.micrometer,
+            io.consenso.spring.boot,
+            io.consenso.testkit;
     exports io.consenso.partitions.internal.route to
             consensus.cli;
     exports io.consenso.partitions.proto to

@@ -18,16 +18,11 @@ public record PartitionName(String set, int number, int count) {
     public static final int DIRECTORY = Names.DIRECTORY;
 
     public static Optional<PartitionName> parse(String group) {
-        String set = group.substring(0, Math.max(0, group.indexOf('.')));
-        if (!isNameOfSet(set)) {
-            return Optional.empty();
-        }
-        Names names = new Names(set);
-        return group.equals(names.directory())
-                ? Optional.of(new PartitionName(set, DIRECTORY, 0))
+        return Names.ownerOf(group).flatMap(names -> group.equals(names.directory())
+                ? Optional.of(new PartitionName(names.set(), DIRECTORY, 0))
                 : names.parse(group)
                         .filter(stored -> stored.partition() < stored.count())
-                        .map(stored -> new PartitionName(set, stored.partition(), stored.count()));
+                        .map(stored -> new PartitionName(names.set(), stored.partition(), stored.count())));
     }
 
     /** Returns the name of the partitions to which the group would belong. */
@@ -44,12 +39,7 @@ public record PartitionName(String set, int number, int count) {
 
     /** Returns whether partitions can have this name. */
     public static boolean isNameOfSet(String name) {
-        try {
-            var unused = new Names(name);
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        return Names.isValid(name);
     }
 
     public boolean isDirectory() {

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
+import io.consenso.partitions.internal.base.Names;
 import io.consenso.runtime.Replica;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -20,7 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
-import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 
 /**
@@ -36,7 +36,7 @@ import java.util.stream.DoubleStream;
  */
 public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     private final Partitions partitions;
-    private final Pattern groups;
+    private final Names names;
     private final Tags tags;
     private final List<Runnable> removals = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isAsking = new AtomicBoolean();
@@ -45,7 +45,7 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     /** Creates meters with the tags {@code group}, which is the name of the partitions, and {@code node}. */
     public PartitionMetrics(Partitions partitions, PeerId node) {
         this.partitions = partitions;
-        groups = Pattern.compile(Pattern.quote(partitions.name()) + "\\.\\d+-of-" + partitions.count());
+        names = new Names(partitions.name());
         tags = Tags.of("group", partitions.name(), "node", node.value());
     }
 
@@ -115,11 +115,11 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     }
 
     boolean isPartition(String group) {
-        return groups.matcher(group).matches();
+        return names.parse(group).filter(stored -> stored.count() == partitions.count()).isPresent();
     }
 
     boolean isDirectory(String group) {
-        return group.equals(partitions.name() + ".directory");
+        return group.equals(names.directory());
     }
 
     Probe.Subject probed() {

@@ -21,11 +21,25 @@ public record Names(String set) {
 
     /** Throws {@link IllegalArgumentException} unless the name is safe in paths, commands and metrics. */
     public Names {
-        if (!FORM.matcher(set).matches()) {
+        if (!isValid(set)) {
             throw new IllegalArgumentException(
                     "the name of partitions must have 1 to 64 ASCII letters, digits, '_' or '-', and"
                             + " begin with a letter or digit, but is " + ForeignText.quoted(set));
         }
+    }
+
+    public static boolean isValid(String set) {
+        return FORM.matcher(set).matches();
+    }
+
+    /** Returns the set that would have a group or a record of this name. */
+    public static Optional<Names> ownerOf(String group) {
+        return Optional.of(group.substring(0, Math.max(0, group.indexOf('.'))))
+                .filter(Names::isValid)
+                .map(Names::new)
+                .filter(names -> group.equals(names.directory())
+                        || group.equals(names.nodeRecord())
+                        || names.parse(group).isPresent());
     }
 
     /** The name contains the count, so data of another division is never mistaken for this one, even in a backup. */

@@ -9,6 +9,7 @@ import io.consenso.Role;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.engine.EngineFactory;
 import io.consenso.partitions.Partitions;
+import io.consenso.partitions.internal.base.Names;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -23,8 +24,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +31,6 @@ import org.slf4j.Logger;
 /** The {@link Partitions} of one node, whether it runs on a disk or in memory. Thread-safe. */
 final class PartitionSets {
     private static final Logger LOG = ForeignText.logger(PartitionSets.class);
-    private static final Pattern GROUP = Pattern.compile("([\\w-]+)\\.(\\d+-of-\\d+|directory|node)");
 
     private final ReplicaSettings settings;
     private final EngineFactory<?> engine;
@@ -48,8 +46,7 @@ final class PartitionSets {
 
     /** Returns the name of the partitions to which a group of this name would belong. */
     static Optional<String> ownerOf(String group) {
-        Matcher name = GROUP.matcher(group);
-        return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
+        return Names.ownerOf(group).map(Names::set);
     }
 
     private Partitions.Builder builder(String name) {

@@ -11,6 +11,7 @@ import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
+import io.consenso.partitions.internal.base.Names;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Storage;
@@ -89,7 +90,7 @@ public final class SimulatedPartitions {
 
     /** Returns the group of a partition, or with -1 that of the directory. */
     public String group(int partition, int count) {
-        return partition < 0 ? name + ".directory" : name + "." + partition + "-of-" + count;
+        return new Names(name).group(partition, count);
     }
 
     public SortedSet<PeerId> running() {
