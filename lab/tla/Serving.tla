@@ -85,7 +85,7 @@ Controller ==
 -----------------------------------------------------------------------------
 (* The nodes. *)
 
-(* Agent.confirmations *)
+(* Orders.confirmations *)
 MayConfirm == table.isFounded
 
 (* A report, and the assignment in its reply. *)

@@ -173,7 +173,7 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
         private String zone = "";
         private @Nullable EngineFactory<?> engine;
         private @Nullable StateMachineFactory machines;
-        private Optional<IntFunction<ReplicaListener>> listeners = Optional.empty();
+        private Optional<Application.Factory<ReplicaListener>> listeners = Optional.empty();
         private ReplicaOptions options = ReplicaOptions.defaults();
         private AutopilotOptions autopilots = AutopilotOptions.defaults();
         private Optional<Duration> moveFromSilentNodeAfter = Optional.empty();
@@ -251,7 +251,7 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
 
         /** Sets what creates the listener of each replica that starts on this node, given its partition. Default: none. */
         public Builder listener(IntFunction<ReplicaListener> factory) {
-            listeners = Optional.of(factory);
+            listeners = Optional.of(factory::apply);
             return this;
         }
 

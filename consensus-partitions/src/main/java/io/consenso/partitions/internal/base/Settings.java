@@ -45,7 +45,7 @@ public record Settings(
         return 6 * intervalNanos();
     }
 
-    /** Returns how long a plan waits for missing nodes, and how long the source of the wanted members may hang. */
+    /** Returns how long a plan waits for missing nodes, and how long a move or code of the application may hang. */
     public long patienceNanos() {
         return 30 * intervalNanos();
     }

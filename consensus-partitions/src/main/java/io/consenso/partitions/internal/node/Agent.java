@@ -16,7 +16,6 @@ import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Assignment;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.Holding;
-import io.consenso.partitions.proto.Holdings;
 import io.consenso.partitions.proto.Identity;
 import io.consenso.partitions.proto.Located;
 import io.consenso.partitions.proto.Lookup;
@@ -28,26 +27,20 @@ import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the replicas of this node follow its assignment, and describes them for the directory. It works on a lane of its own,
+ * Makes the replicas of this node follow its {@link Orders}, and keeps its {@link Inventory}. It works on a lane of its own,
  * because starting and deleting block. It visits only replicas that have changed or are unsettled, so idle ones cost nothing.
  * Any thread may call its methods.
  */
@@ -69,37 +62,24 @@ final class Agent {
     private final LocalReplicas replicas;
     private final Host.Lane lane;
     private final HandOvers handOvers;
+    private final Orders orders;
+    private final Inventory inventory;
     private final NamedConsumers consumers = new NamedConsumers();
     private final Set<Integer> due = new ConcurrentSkipListSet<>();
     private final Map<Integer, Located> answers = new ConcurrentHashMap<>();
     private final Map<Integer, Failure> failures = new ConcurrentSkipListMap<>();
     private final Set<Integer> foreign = new ConcurrentSkipListSet<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
-    private volatile Orders given = new Orders(Optional.empty(), Assignment.getDefaultInstance());
-    private volatile List<NodeEntry> promised = List.of();
-    private volatile Map<Integer, Duty> duties = Map.of();
-    private volatile Published published;
-    private volatile Optional<String> recordFailure = Optional.empty();
     private volatile boolean isReplaced;
     private volatile boolean isClosed;
 
     // Lane only.
-    private final SortedMap<Integer, Holding> holdings = new TreeMap<>();
     private final Set<Integer> unsettled = new TreeSet<>();
-    private final SortedSet<Integer> unready = new TreeSet<>();
     private final Set<Integer> asked = new HashSet<>();
-    private Orders followed = given;
-    private Map<String, String> addresses = Map.of();
-    private boolean isChanged = true;
     private int starts;
     private int sampled = Integer.MIN_VALUE;
 
-    /** @param directory empty if this node has made the assignment itself, to found or restore the directory */
-    private record Orders(Optional<Identity> directory, Assignment assignment) {}
-
     private record Failure(String text, long atNanos) {}
-
-    record Published(long version, Holdings holdings) {}
 
     Agent(Settings settings, Node node, Channel channel, LocalStore store, LocalReplicas replicas) {
         this.settings = settings;
@@ -110,7 +90,8 @@ final class Agent {
         self = node.self().value();
         lane = Surroundings.capture().around(host.lane(settings.names().set() + "-replicas"));
         handOvers = new HandOvers(settings, host, () -> lane.defer(this::continueHandOvers));
-        published = new Published(host.random().nextLong(), Holdings.getDefaultInstance());
+        inventory = new Inventory(channel, host.random().nextLong());
+        orders = new Orders(store, replicas, inventory);
     }
 
     /** Rule 5: starts the stored replicas, which then serve without the directory. Returns when they run. */
@@ -122,22 +103,22 @@ final class Agent {
             observe(partition, held, held.replica().status());
             due.add(partition);
         }
-        publish();
+        inventory.publish(problem().orElse(""));
         Lanes.repeat(lane, settings.intervalNanos(), this::tick);
     }
 
     void assign(Optional<Identity> directory, Assignment assignment) {
-        given = new Orders(directory, assignment);
+        orders.give(directory, assignment);
         wake();
     }
 
     Assignment assignment() {
-        return given.assignment();
+        return orders.assignment();
     }
 
     /** Stores the promise soon, unless the node has given one. */
     void promise(List<NodeEntry> founders) {
-        promised = founders;
+        orders.promise(founders);
         wake();
     }
 
@@ -161,7 +142,7 @@ final class Agent {
     /** Takes what another node has said about its replica. */
     void onLocated(Located answer) {
         int partition = answer.getPartition();
-        Duty duty = duties.get(partition);
+        Duty duty = duties().get(partition);
         if (duty != null && !duty.getWantedList().contains(self) && Removals.excludes(answer, self)) {
             answers.merge(
                     partition, answer, (before, now) -> before.getHolding().getLeads() ? before : now);
@@ -169,17 +150,17 @@ final class Agent {
         }
     }
 
-    Published published() {
-        return published;
+    Inventory.Published published() {
+        return inventory.published();
     }
 
     Map<Integer, Duty> duties() {
-        return duties;
+        return orders.duties();
     }
 
     /** Returns the first thing that keeps failing, with the remedy. */
     Optional<String> problem() {
-        return recordFailure
+        return orders.failure()
                 .or(() -> failures.values().stream().findFirst().map(Failure::text))
                 .or(() -> foreign.stream()
                         .findFirst()
@@ -217,7 +198,7 @@ final class Agent {
 
     private void round() {
         isWoken.set(false);
-        followOrders();
+        due.addAll(orders.follow());
         for (int partition : List.copyOf(due)) {
             due.remove(partition);
             if (!isClosed && !tryVisit(partition)) {
@@ -226,74 +207,7 @@ final class Agent {
                 unsettled.remove(partition);
             }
         }
-        publish();
-    }
-
-    @SuppressWarnings("ReferenceEquality") // each assignment is a new object, and comparing their content would be slow
-    private void followOrders() {
-        Orders orders = given;
-        try {
-            store.promise(promised);
-            if (orders != followed) {
-                follow(orders);
-                followed = orders;
-            }
-            recordFailure = Optional.empty();
-        } catch (IOException | RuntimeException e) {
-            recordFailure = Optional.of("cannot store its record, and tries again: " + ForeignText.reason(e));
-        }
-    }
-
-    private void follow(Orders orders) throws IOException {
-        Assignment assignment = orders.assignment();
-        Map<Integer, Duty> next = new TreeMap<>();
-        assignment.getDutiesList().forEach(duty -> next.put(duty.getPartition(), duty));
-        Map<String, String> named = new HashMap<>();
-        assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
-        NodeRecord record = store.record();
-        Map<Integer, Long> confirmed = store.confirmed();
-        if (orders.directory().isPresent()) {
-            store.follow(orders.directory().get(), assignment.getFounded(), confirmations(assignment));
-        }
-        // Nearly all assignments change a few duties, and nothing else.
-        boolean concernsAll = !named.equals(addresses)
-                || record.getFounded() != store.record().getFounded()
-                || !record.getDirectory().equals(store.record().getDirectory());
-        for (int partition : Stream.concat(next.keySet().stream(), holdings.keySet().stream())
-                .toList()) {
-            if (concernsAll
-                    || !Objects.equals(next.get(partition), duties.get(partition))
-                    || !Objects.equals(
-                            confirmed.get(partition), store.confirmed().get(partition))) {
-                due.add(partition);
-            }
-        }
-        addresses = named;
-        duties = next;
-    }
-
-    /** Rule 2: only the directory names the group that may serve, and only after the founding. */
-    private Map<Integer, Long> confirmations(Assignment assignment) {
-        Map<Integer, Long> ids = new TreeMap<>(store.confirmed());
-        ids.keySet().retainAll(holdings.keySet());
-        for (Duty duty : assignment.getDutiesList()) {
-            int partition = duty.getPartition();
-            long id = duty.getIdentity().getGroupId();
-            if (assignment.getFounded()
-                    && partition != Names.DIRECTORY
-                    && id != 0
-                    && replicas.find(partition)
-                            .filter(held -> held.isForeignTo(duty))
-                            .isEmpty()) {
-                ids.put(partition, id);
-            } else if (replicas.find(partition)
-                    .filter(held -> held.isReplacedIn(duty))
-                    .isPresent()) {
-                // It may have a majority of its history, and would acknowledge commands that the partition never gets.
-                ids.remove(partition);
-            }
-        }
-        return ids;
+        inventory.publish(problem().orElse(""));
     }
 
     /** Returns whether nothing is left to do for the partition. */
@@ -319,9 +233,9 @@ final class Agent {
     }
 
     private boolean visit(int partition) throws IOException {
-        Duty duty = duties.get(partition);
+        Duty duty = duties().get(partition);
         boolean isWanted = duty != null && duty.getWantedList().contains(self);
-        if (!isWanted && !holdings.containsKey(partition)) {
+        if (!isWanted && !inventory.partitions().contains(partition)) {
             answers.remove(partition);
             return true;
         }
@@ -334,7 +248,7 @@ final class Agent {
         }
         HeldReplica held = running.get();
         Status status = held.replica().status();
-        boolean isSteered = duty != null && held.steer(duty, addresses, status);
+        boolean isSteered = duty != null && held.steer(duty, orders.addresses(), status);
         boolean isSettled = observe(partition, held, status);
         if (duty != null && !isWanted) {
             return tryLeave(partition, held, duty);
@@ -371,7 +285,7 @@ final class Agent {
         replicas.close(partition);
         // Only lower numbers count, so all founders of the lowest partition that is not ready start it.
         if (starts >= STARTS_PER_INTERVAL_MAX
-                || (mayFound && unready.headSet(partition).size() >= FOUNDINGS_MAX)) {
+                || (mayFound && inventory.unreadyBelow(partition) >= FOUNDINGS_MAX)) {
             return Optional.empty();
         }
         starts++;
@@ -389,7 +303,7 @@ final class Agent {
 
     private HeldReplica startReplica(int partition, boolean mayFound) throws IOException {
         // A start that fails may leave data behind.
-        hold(Holding.newBuilder().setPartition(partition).build());
+        inventory.put(Holding.newBuilder().setPartition(partition).build());
         return replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
     }
 
@@ -401,7 +315,7 @@ final class Agent {
         boolean isConfirmed = confirmedId != null && confirmedId == groupId;
         held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced));
         Holding.Builder holding = held.describe(status);
-        Duty duty = duties.get(partition);
+        Duty duty = duties().get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
                 && status.membership().isVoter(PeerId.of(self));
         held.setReadable(held.serves()
@@ -413,17 +327,8 @@ final class Agent {
             foreign.remove(partition);
         }
         boolean isSettled = isVoter && holding.getReady() && holding.hasMembers() && groupId != 0;
-        hold((holding.getLeads() ? holding : holding.clearMembers().clearEpoch()).build());
+        inventory.put((holding.getLeads() ? holding : holding.clearMembers().clearEpoch()).build());
         return isSettled;
-    }
-
-    private void hold(Holding holding) {
-        isChanged |= !holding.equals(holdings.put(holding.getPartition(), holding));
-        if (holding.getReady()) {
-            unready.remove(holding.getPartition());
-        } else {
-            unready.add(holding.getPartition());
-        }
     }
 
     /** Deletes the replica if that is safe, and otherwise asks the members. Returns whether it is gone. */
@@ -434,10 +339,8 @@ final class Agent {
             if (Removals.mayDelete(held, duty, answer)) {
                 replicas.delete(partition);
                 // Rule 4: only now does the report lack the partition.
-                holdings.remove(partition);
-                unready.remove(partition);
+                inventory.remove(partition);
                 foreign.remove(partition);
-                isChanged = true;
                 return true;
             }
         } else if (!duty.getHoldersList().contains(self) && asked.add(partition)) {
@@ -446,25 +349,6 @@ final class Agent {
             duty.getHoldersList().forEach(holder -> channel.send(PeerId.of(holder), question));
         }
         return false;
-    }
-
-    private void publish() {
-        String problem = problem().orElse("");
-        if (isChanged || !problem.equals(published.holdings().getProblem())) {
-            isChanged = false;
-            Set<String> named = new TreeSet<>();
-            holdings.values()
-                    .forEach(holding -> named.addAll(holding.getMembers().getVotersList()));
-            published = new Published(
-                    published.version() + 1,
-                    Holdings.newBuilder()
-                            .addAllPartitions(holdings.values())
-                            .addAllNodes(named.stream()
-                                    .map(node -> channel.entry(PeerId.of(node)))
-                                    .toList())
-                            .setProblem(problem)
-                            .build());
-        }
     }
 
     /** Waits for a start or a deletion in progress, and closes the replicas. */

@@ -7,13 +7,12 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.ReplicaListener;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.IntFunction;
 
 /** The code of the application that a replica of a partition runs. */
 public record Application(
-        EngineFactory<?> engine, Machines machines, Optional<IntFunction<ReplicaListener>> listeners) {
-    /** Creates the state machine of a partition. */
-    public interface Machines {
-        ReplicatedState create(int partition) throws IOException;
+        EngineFactory<?> engine, Factory<ReplicatedState> machines, Optional<Factory<ReplicaListener>> listeners) {
+    /** Creates a part of a replica. */
+    public interface Factory<T> {
+        T create(int partition) throws IOException;
     }
 }

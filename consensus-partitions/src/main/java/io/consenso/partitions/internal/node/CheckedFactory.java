@@ -13,7 +13,6 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
 
 /** Calls the application's factories, and notices their mistakes. One thread at a time creates; any reads. */
 final class CheckedFactory {
@@ -24,10 +23,6 @@ final class CheckedFactory {
     private volatile Optional<Call> running = Optional.empty();
 
     private record Call(int partition, long beganNanos) {}
-
-    private interface Factory<T> {
-        T create(int partition) throws IOException;
-    }
 
     CheckedFactory(Settings settings, Host host, Application application) {
         this.settings = settings;
@@ -40,13 +35,13 @@ final class CheckedFactory {
     }
 
     Optional<ReplicaListener> listener(int partition) throws IOException {
-        Optional<IntFunction<ReplicaListener>> factory = application.listeners();
-        return factory.isPresent() ? Optional.of(call(partition, factory.get()::apply)) : Optional.empty();
+        Optional<Application.Factory<ReplicaListener>> factory = application.listeners();
+        return factory.isPresent() ? Optional.of(call(partition, factory.get())) : Optional.empty();
     }
 
     /** Refuses an object that a replica has had, because the next one would apply its log on top of that state. */
     ReplicatedState machine(int partition) throws IOException {
-        ReplicatedState machine = call(partition, application.machines()::create);
+        ReplicatedState machine = call(partition, application.machines());
         created.removeIf(earlier -> earlier.refersTo(null));
         if (machine == null || created.stream().anyMatch(earlier -> earlier.refersTo(machine))) {
             throw new IllegalStateException("the factory must return a new state machine in each call");
@@ -55,7 +50,7 @@ final class CheckedFactory {
         return machine;
     }
 
-    private <T> T call(int partition, Factory<T> factory) throws IOException {
+    private <T> T call(int partition, Application.Factory<T> factory) throws IOException {
         running = Optional.of(new Call(partition, host.nanoTime()));
         try {
             return factory.create(partition);

@@ -145,7 +145,7 @@ final class DirectoryLink {
     }
 
     private void judgeOthers() {
-        others.retain(reader.get().members().keySet());
+        others.retain(reader.get().members().keySet(), host.nanoTime() - settings.freshNanos());
         ofOthers = others.advice(self.value());
         agent.setReplaced(!others.successors().isEmpty());
     }
@@ -235,7 +235,7 @@ final class DirectoryLink {
 
     void onHello(PeerId from, Hello hello) {
         bootstrap.onHello(from.value(), hello);
-        others.onHello(from.value(), hello);
+        others.onHello(from.value(), hello, host.nanoTime());
         if (hello.getKnowsDirectory()
                 && !reader.get().members().containsKey(from.value())
                 && unwanted.size() < UNWANTED_MAX) {
@@ -259,7 +259,7 @@ final class DirectoryLink {
 
     private void report(PeerId to) {
         if (tried.add(to)) {
-            Agent.Published own = agent.published();
+            Inventory.Published own = agent.published();
             Report.Builder report = Report.newBuilder()
                     .setSequence(++sequence)
                     .setTicket(last.getTicket())

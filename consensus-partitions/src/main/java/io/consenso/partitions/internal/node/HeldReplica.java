@@ -10,8 +10,8 @@ import io.consenso.Role;
 import io.consenso.Standing;
 import io.consenso.Status;
 import io.consenso.autopilot.Autopilot;
-import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.partitions.internal.base.Identities;
+import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.Members;
@@ -45,16 +45,17 @@ final class HeldReplica {
             int partition,
             ReplicatedState machine,
             Replica.Builder replica,
-            AutopilotOptions options,
+            Settings settings,
+            boolean mayFound,
             Consumer<Predicate<PeerId>> restriction,
             Predicate<PeerId> isAllowed)
             throws IOException {
         this.partition = partition;
         this.machine = machine;
-        mayFound = options.mayFound();
-        move = new MoveWatch(options);
+        this.mayFound = mayFound;
+        move = new MoveWatch(settings);
         restriction.accept(client -> serves && isAllowed.test(client));
-        autopilot = Autopilot.start(replica.stateMachine(machine), this::readWanted, options);
+        autopilot = Autopilot.start(replica.stateMachine(machine), this::readWanted, settings.autopilots().withMayFound(mayFound));
     }
 
     private Map<PeerId, String> readWanted() throws IOException {

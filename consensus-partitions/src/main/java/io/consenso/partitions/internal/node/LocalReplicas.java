@@ -84,7 +84,8 @@ final class LocalReplicas {
                             ? new DirectoryMachine()
                             : factory.machine(partition),
                     replica,
-                    settings.autopilots().withMayFound(mayFound),
+                    settings,
+                    mayFound,
                     test -> access.restrictClients(group, test),
                     client -> settings.replicas().servesClients() || nodes.contains(client));
             running.put(partition, held);

@@ -5,7 +5,7 @@ package io.consenso.partitions.internal.node;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Status;
-import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.runtime.FetchProgress;
 import io.consenso.runtime.Replica;
@@ -15,9 +15,6 @@ final class MoveWatch {
     /** A state machine shows no progress while it restores a snapshot, so it gets so many times as long. */
     private static final int RESTORE_FACTOR = 20;
 
-    /** As long as a plan waits for missing nodes. */
-    private static final int PATIENCE_INTERVALS = 30;
-
     private final long patienceNanos;
     private Duty step = Duty.getDefaultInstance();
     private long progressAtNanos;
@@ -26,8 +23,8 @@ final class MoveWatch {
     /** The maximum, so that a fetch that begins again and again is no progress. */
     private long fetchedBytes;
 
-    MoveWatch(AutopilotOptions options) {
-        patienceNanos = PATIENCE_INTERVALS * options.interval().toNanos();
+    MoveWatch(Settings settings) {
+        patienceNanos = settings.patienceNanos();
     }
 
     /** Returns whether the step takes too long. Only a copy that joins knows of progress within a step. */

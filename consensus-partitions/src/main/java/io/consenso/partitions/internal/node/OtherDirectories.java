@@ -28,20 +28,21 @@ final class OtherDirectories {
     private final SortedMap<String, Seen> nodes = new TreeMap<>();
 
     /** @param isSuccessor whether it has shown a later history of a copy on this node */
-    private record Seen(Identity directory, boolean isSuccessor) {}
+    private record Seen(Identity directory, boolean isSuccessor, long atNanos) {}
 
     OtherDirectories(LocalStore store, LocalReplicas replicas) {
         this.store = store;
         this.replicas = replicas;
     }
 
-    void onHello(String from, Hello hello) {
+    void onHello(String from, Hello hello, long nowNanos) {
         Identity directory = hello.getState().getDirectory();
         if (hello.getState().hasDirectory() && isOther(directory)) {
             Seen before = nodes.get(from);
             boolean isKnown =
                     before != null && before.isSuccessor() && before.directory().equals(directory);
-            nodes.put(from, new Seen(directory, isKnown || hello.getRestoredList().stream().anyMatch(this::replacesCopy)));
+            boolean isSuccessor = isKnown || hello.getRestoredList().stream().anyMatch(this::replacesCopy);
+            nodes.put(from, new Seen(directory, isSuccessor, nowNanos));
         } else {
             nodes.remove(from);
         }
@@ -58,10 +59,10 @@ final class OtherDirectories {
                 && replicas.find(duty.getPartition()).filter(held -> held.isReplacedIn(duty)).isPresent();
     }
 
-    /** Forgets the nodes that are not wanted, or whose directory this node follows by now. */
-    void retain(Set<String> wanted) {
+    /** Forgets the nodes that are not wanted, whose directory this node follows by now, or that are silent and no successors. */
+    void retain(Set<String> wanted, long sinceNanos) {
         nodes.keySet().retainAll(wanted);
-        nodes.values().removeIf(seen -> !isOther(seen.directory()));
+        nodes.values().removeIf(seen -> !isOther(seen.directory()) || (!seen.isSuccessor() && seen.atNanos() - sinceNanos < 0));
     }
 
     List<String> nodes() {
@@ -92,6 +93,6 @@ final class OtherDirectories {
         return nodes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(nodes() + " follow another directory than " + self
-                        + ", and may serve other data; delete the data of the side that is wrong");
+                        + ", and may serve other data. If this lasts, delete the data of the side that is wrong");
     }
 }

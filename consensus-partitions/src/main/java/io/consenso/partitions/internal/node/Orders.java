@@ -1,0 +1,132 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.ForeignText;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.proto.Assignment;
+import io.consenso.partitions.proto.Duty;
+import io.consenso.partitions.proto.Identity;
+import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.NodeRecord;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** What this node should do. The part that must survive a restart is stored first. Only the lane of the agent follows. */
+final class Orders {
+    private final LocalStore store;
+    private final LocalReplicas replicas;
+    private final Inventory inventory;
+    private volatile Given given = new Given(Optional.empty(), Assignment.getDefaultInstance());
+    private volatile List<NodeEntry> promised = List.of();
+    private volatile Map<Integer, Duty> duties = Map.of();
+    private volatile Optional<String> failure = Optional.empty();
+
+    // Lane only.
+    private Given followed = given;
+    private Map<String, String> addresses = Map.of();
+
+    /** @param directory empty if this node has made the assignment itself, to found or restore the directory */
+    private record Given(Optional<Identity> directory, Assignment assignment) {}
+
+    Orders(LocalStore store, LocalReplicas replicas, Inventory inventory) {
+        this.store = store;
+        this.replicas = replicas;
+        this.inventory = inventory;
+    }
+
+    void give(Optional<Identity> directory, Assignment assignment) {
+        given = new Given(directory, assignment);
+    }
+
+    void promise(List<NodeEntry> founders) {
+        promised = founders;
+    }
+
+    Assignment assignment() {
+        return given.assignment();
+    }
+
+    Map<Integer, Duty> duties() {
+        return duties;
+    }
+
+    Map<String, String> addresses() {
+        return addresses;
+    }
+
+    Optional<String> failure() {
+        return failure;
+    }
+
+    /** Makes the last assignment valid, and returns the partitions for which that changes something. */
+    @SuppressWarnings("ReferenceEquality") // each assignment is a new object, and comparing their content would be slow
+    List<Integer> follow() {
+        Given orders = given;
+        try {
+            store.promise(promised);
+            List<Integer> concerned = orders == followed ? List.of() : follow(orders);
+            followed = orders;
+            failure = Optional.empty();
+            return concerned;
+        } catch (IOException | RuntimeException e) {
+            failure = Optional.of("cannot store its record, and tries again: " + ForeignText.reason(e));
+            return List.of();
+        }
+    }
+
+    private List<Integer> follow(Given orders) throws IOException {
+        Assignment assignment = orders.assignment();
+        Map<Integer, Duty> next = new TreeMap<>();
+        assignment.getDutiesList().forEach(duty -> next.put(duty.getPartition(), duty));
+        Map<String, String> named = new HashMap<>();
+        assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
+        NodeRecord record = store.record();
+        Map<Integer, Long> confirmed = store.confirmed();
+        if (orders.directory().isPresent()) {
+            store.follow(orders.directory().get(), assignment.getFounded(), confirmations(assignment));
+        }
+        // Nearly all assignments change a few duties, and nothing else.
+        boolean concernsAll = !named.equals(addresses)
+                || record.getFounded() != store.record().getFounded()
+                || !record.getDirectory().equals(store.record().getDirectory());
+        List<Integer> concerned = Stream.concat(next.keySet().stream(), inventory.partitions().stream())
+                .filter(partition -> concernsAll
+                        || !Objects.equals(next.get(partition), duties.get(partition))
+                        || !Objects.equals(confirmed.get(partition), store.confirmed().get(partition)))
+                .toList();
+        addresses = named;
+        duties = next;
+        return concerned;
+    }
+
+    /** Rule 2: only the directory names the group that may serve, and only after the founding. */
+    private Map<Integer, Long> confirmations(Assignment assignment) {
+        Map<Integer, Long> ids = new TreeMap<>(store.confirmed());
+        ids.keySet().retainAll(inventory.partitions());
+        for (Duty duty : assignment.getDutiesList()) {
+            int partition = duty.getPartition();
+            long id = duty.getIdentity().getGroupId();
+            if (assignment.getFounded()
+                    && partition != Names.DIRECTORY
+                    && id != 0
+                    && replicas.find(partition)
+                            .filter(held -> held.isForeignTo(duty))
+                            .isEmpty()) {
+                ids.put(partition, id);
+            } else if (replicas.find(partition)
+                    .filter(held -> held.isReplacedIn(duty))
+                    .isPresent()) {
+                // It may have a majority of its history, and would acknowledge commands that the partition never gets.
+                ids.remove(partition);
+            }
+        }
+        return ids;
+    }
+}
