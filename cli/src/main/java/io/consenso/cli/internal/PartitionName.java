@@ -18,11 +18,12 @@ public record PartitionName(String set, int number, int count) {
     public static final int DIRECTORY = Names.DIRECTORY;
 
     public static Optional<PartitionName> parse(String group) {
-        return Names.ownerOf(group).flatMap(names -> group.equals(names.directory())
-                ? Optional.of(new PartitionName(names.set(), DIRECTORY, 0))
-                : names.parse(group)
-                        .filter(stored -> stored.partition() < stored.count())
-                        .map(stored -> new PartitionName(names.set(), stored.partition(), stored.count())));
+        return Names.ownerOf(group)
+                .flatMap(names -> group.equals(names.directory())
+                        ? Optional.of(new PartitionName(names.set(), DIRECTORY, 0))
+                        : names.parse(group)
+                                .filter(stored -> stored.partition() < stored.count())
+                                .map(stored -> new PartitionName(names.set(), stored.partition(), stored.count())));
     }
 
     /** Returns the name of the partitions to which the group would belong. */

@@ -115,7 +115,9 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     }
 
     boolean isPartition(String group) {
-        return names.parse(group).filter(stored -> stored.count() == partitions.count()).isPresent();
+        return names.parse(group)
+                .filter(stored -> stored.count() == partitions.count())
+                .isPresent();
     }
 
     boolean isDirectory(String group) {

@@ -284,8 +284,7 @@ final class Agent {
         }
         replicas.close(partition);
         // Only lower numbers count, so all founders of the lowest partition that is not ready start it.
-        if (starts >= STARTS_PER_INTERVAL_MAX
-                || (mayFound && inventory.unreadyBelow(partition) >= FOUNDINGS_MAX)) {
+        if (starts >= STARTS_PER_INTERVAL_MAX || (mayFound && inventory.unreadyBelow(partition) >= FOUNDINGS_MAX)) {
             return Optional.empty();
         }
         starts++;

@@ -245,7 +245,8 @@ final class DirectoryLink {
         if (!hello.getAnswer()) {
             Hello.Builder answer = hello().setAnswer(true)
                     .setAskedAtNanos(hello.getAskedAtNanos())
-                    .addAllRestored(others.restoredFor(from.value(), agent.duties().values()));
+                    .addAllRestored(
+                            others.restoredFor(from.value(), agent.duties().values()));
             channel.send(from, Packet.newBuilder().setHello(answer));
         }
         judgeOthers();

@@ -55,7 +55,10 @@ final class HeldReplica {
         this.mayFound = mayFound;
         move = new MoveWatch(settings);
         restriction.accept(client -> serves && isAllowed.test(client));
-        autopilot = Autopilot.start(replica.stateMachine(machine), this::readWanted, settings.autopilots().withMayFound(mayFound));
+        autopilot = Autopilot.start(
+                replica.stateMachine(machine),
+                this::readWanted,
+                settings.autopilots().withMayFound(mayFound));
     }
 
     private Map<PeerId, String> readWanted() throws IOException {

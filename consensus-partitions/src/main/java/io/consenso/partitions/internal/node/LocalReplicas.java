@@ -80,9 +80,7 @@ final class LocalReplicas {
         try {
             HeldReplica held = new HeldReplica(
                     partition,
-                    isDirectory
-                            ? new DirectoryMachine()
-                            : factory.machine(partition),
+                    isDirectory ? new DirectoryMachine() : factory.machine(partition),
                     replica,
                     settings,
                     mayFound,

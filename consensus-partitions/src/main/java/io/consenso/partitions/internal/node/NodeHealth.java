@@ -63,7 +63,8 @@ record NodeHealth(
         return agent.duties().values().stream()
                         .filter(duty -> duty.getPartition() != Names.DIRECTORY && duty.hasIdentity())
                         .anyMatch(duty -> duty.getHoldersList().contains(self)
-                                && (duty.getHoldersCount() > 1 || duty.getIdentity().getHistoryId() == 0))
+                                && (duty.getHoldersCount() > 1
+                                        || duty.getIdentity().getHistoryId() == 0))
                 && health(true, false).isReady();
     }
 
@@ -93,15 +94,17 @@ record NodeHealth(
             }
         }
         duties.values().stream()
-                .filter(duty ->
-                        isNeeded(duty, hasHadShare) && replicas.find(duty.getPartition()).isEmpty())
+                .filter(duty -> isNeeded(duty, hasHadShare)
+                        && replicas.find(duty.getPartition()).isEmpty())
                 .forEach(duty -> problems.put(duty.getPartition(), "not started"));
         // Rule 5: the partitions serve without the directory.
         problems.remove(Names.DIRECTORY);
         return new Health(
                 true,
                 problem(problems)
-                        .or(() -> hasDirectory && !hasHadShare && agent.assignment().getAwaitsCopies()
+                        .or(() -> hasDirectory
+                                        && !hasHadShare
+                                        && agent.assignment().getAwaitsCopies()
                                 ? Optional.of("waits for partitions that have too few copies")
                                 : Optional.empty())
                         .map(problem ->
@@ -111,7 +114,8 @@ record NodeHealth(
     /** A copy that only moves here is not needed yet. One that replaces a lost copy is. */
     private boolean isNeeded(Duty duty, boolean hasHadShare) {
         return duty.getWantedList().contains(self)
-                && (duty.getHoldersList().contains(self) || (!hasHadShare && duty.getHoldersCount() < settings.copies()));
+                && (duty.getHoldersList().contains(self)
+                        || (!hasHadShare && duty.getHoldersCount() < settings.copies()));
     }
 
     private Optional<String> problem(SortedMap<Integer, String> problems) {

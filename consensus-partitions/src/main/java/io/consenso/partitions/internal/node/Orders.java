@@ -99,7 +99,8 @@ final class Orders {
         List<Integer> concerned = Stream.concat(next.keySet().stream(), inventory.partitions().stream())
                 .filter(partition -> concernsAll
                         || !Objects.equals(next.get(partition), duties.get(partition))
-                        || !Objects.equals(confirmed.get(partition), store.confirmed().get(partition)))
+                        || !Objects.equals(
+                                confirmed.get(partition), store.confirmed().get(partition)))
                 .toList();
         addresses = named;
         duties = next;

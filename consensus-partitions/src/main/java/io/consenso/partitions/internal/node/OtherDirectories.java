@@ -49,20 +49,25 @@ final class OtherDirectories {
     }
 
     private boolean isOther(Identity directory) {
-        return store.record().hasDirectory() && Identities.differ(directory, store.record().getDirectory());
+        return store.record().hasDirectory()
+                && Identities.differ(directory, store.record().getDirectory());
     }
 
     private boolean replacesCopy(Duty duty) {
         Long servedId = store.confirmed().get(duty.getPartition());
         return servedId != null
                 && servedId == duty.getIdentity().getGroupId()
-                && replicas.find(duty.getPartition()).filter(held -> held.isReplacedIn(duty)).isPresent();
+                && replicas.find(duty.getPartition())
+                        .filter(held -> held.isReplacedIn(duty))
+                        .isPresent();
     }
 
     /** Forgets the nodes that are not wanted, whose directory this node follows by now, or that are silent and no successors. */
     void retain(Set<String> wanted, long sinceNanos) {
         nodes.keySet().retainAll(wanted);
-        nodes.values().removeIf(seen -> !isOther(seen.directory()) || (!seen.isSuccessor() && seen.atNanos() - sinceNanos < 0));
+        nodes.values()
+                .removeIf(
+                        seen -> !isOther(seen.directory()) || (!seen.isSuccessor() && seen.atNanos() - sinceNanos < 0));
     }
 
     List<String> nodes() {
@@ -87,8 +92,9 @@ final class OtherDirectories {
 
     Optional<String> advice(String self) {
         if (!successors().isEmpty()) {
-            return Optional.of(self + " serves nothing, because a restore has replaced its partitions on " + successors()
-                    + ". Delete the data of " + self + "; or, to keep it, take those nodes from the wanted members");
+            return Optional.of(self + " serves nothing, because a restore has replaced its partitions on "
+                    + successors() + ". Delete the data of " + self
+                    + "; or, to keep it, take those nodes from the wanted members");
         }
         return nodes.isEmpty()
                 ? Optional.empty()

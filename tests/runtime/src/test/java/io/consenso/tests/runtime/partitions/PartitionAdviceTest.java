@@ -169,7 +169,8 @@ class PartitionAdviceTest extends PartitionedTest {
             cluster.run(4_000);
         }
         assertThat(holders(cluster.awaitPlacement(any -> true))).allMatch(each -> each.size() == 3);
-        assertThat(Stream.of(1, 2, 3).map(node -> cluster.on(node).health().problem())).allMatch(Optional::isEmpty);
+        assertThat(Stream.of(1, 2, 3).map(node -> cluster.on(node).health().problem()))
+                .allMatch(Optional::isEmpty);
         assertBalanced(cluster.awaitSettled());
     }
 }

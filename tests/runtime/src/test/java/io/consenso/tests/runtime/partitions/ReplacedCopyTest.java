@@ -65,14 +65,17 @@ class ReplacedCopyTest extends PartitionedTest {
     @Test
     void aMajorityServesUntilItHearsOfTheRestoreAndAgainIfTheOperatorChoosesIt() {
         replaceAllNodes();
-        cluster.simulation.network().partition(IntStream.of(4, 5, 6).mapToObj(PartitionedCluster::n).toList());
+        cluster.simulation
+                .network()
+                .partition(IntStream.of(4, 5, 6).mapToObj(PartitionedCluster::n).toList());
         cluster.boot(1, 2, 3);
         cluster.run(3_000);
         addToAll(cluster.member(1), 2);
 
         cluster.simulation.network().heal();
         cluster.run(2_000);
-        assertThat(IntStream.of(1, 2, 3)).allMatch(node -> cluster.on(node).replicas().isEmpty());
+        assertThat(IntStream.of(1, 2, 3))
+                .allMatch(node -> cluster.on(node).replicas().isEmpty());
 
         cluster.crash(4, 5, 6);
         cluster.run(2_000);
