@@ -32,7 +32,7 @@ final class Actions {
     private final Map<Step, Attempt> attempts = new HashMap<>();
 
     private OptionalLong waitsSinceNanos = OptionalLong.empty();
-    private CompletableFuture<Bytes> waking = CompletableFuture.completedFuture(Bytes.EMPTY);
+    private Optional<CompletableFuture<Bytes>> waking = Optional.empty();
     private Optional<String> logged = Optional.empty();
 
     /**
@@ -80,10 +80,15 @@ final class Actions {
                 nowNanos);
     }
 
-    /** A replica that sleeps does not notice that its leader has lost its data, so no leader would take the next step. */
-    void wakeReplica() {
-        if (waking.isDone()) {
-            waking = NodeAccess.wake(replica);
+    /**
+     * A replica that sleeps does not notice that its leader is gone, so no leader would take the next step. One
+     * success is enough, because a leader without an autopilot is always silent.
+     */
+    void wakeIf(boolean isLeaderGone) {
+        if (!isLeaderGone) {
+            waking = Optional.empty();
+        } else if (waking.isEmpty() || waking.get().isCompletedExceptionally()) {
+            waking = Optional.of(NodeAccess.wake(replica));
         }
     }
 

@@ -343,11 +343,7 @@ public final class Autopilot implements AutoCloseable {
                         ? new Steering(now, status.leader(), options.settleNanos()).next()
                         : List.of(new Entering(now).next());
                 actions.take(steps, status, observedAtNanos);
-                if (status.leader()
-                        .filter(leader -> now.says(leader, report -> report.phase() != Standing.Phase.MEMBER))
-                        .isPresent()) {
-                    actions.wakeReplica();
-                }
+                actions.wakeIf(status.leader().filter(now::isGone).isPresent());
             }
             replica.setAwaitsFounding(isLive && new Entering(now).awaitsFounding());
             return steps;

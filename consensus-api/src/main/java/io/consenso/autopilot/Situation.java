@@ -4,6 +4,7 @@ package io.consenso.autopilot;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,12 @@ record Situation(
     /** Returns whether the peer has answered, and its report meets the condition. */
     boolean says(PeerId peer, Predicate<Report> condition) {
         return report(peer).filter(condition).isPresent();
+    }
+
+    /** Returns whether the peer says that it is no member, or has been silent for long. */
+    boolean isGone(PeerId peer) {
+        Optional<Report> report = report(peer);
+        return report.isPresent() ? report.get().phase() != Phase.MEMBER : !heardLately.contains(peer);
     }
 
     /** Returns those of the peers that have answered with a report that meets the condition. */

@@ -73,6 +73,19 @@ class PartitionLossTest extends PartitionedTest {
     }
 
     @Test
+    void copiesLeaveTheSilentLeaderOfAPartitionThatSleeps() {
+        prepare(1);
+        cluster.options.sleepAfter(Duration.ofSeconds(1));
+        cluster.settings = (number, builder) -> builder.moveFromSilentNodeAfter(Duration.ofSeconds(2));
+        PeerId leader = cluster.found(1, 2, 3, 4).partitions().get(0).leader().orElseThrow();
+        cluster.run(3_000);
+        cluster.simulation.network().disconnectHints(0);
+        cluster.crash(PartitionedCluster.number(leader));
+        cluster.run(15_000);
+        assertThat(holders(cluster.awaitPlacement(any -> true)).get(0)).doesNotContain(leader);
+    }
+
+    @Test
     void aLostDiskIsFilledAgain() {
         prepare(4);
         Placement before = cluster.found(1, 2, 3, 4);
