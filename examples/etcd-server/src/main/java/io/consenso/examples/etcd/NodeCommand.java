@@ -3,10 +3,11 @@
 package io.consenso.examples.etcd;
 
 import io.consenso.ConsensusException;
+import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.Standing;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
-import io.consenso.autopilot.WantedMembers;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Monitoring;
@@ -21,25 +22,33 @@ import io.consenso.runtime.ReplicaListener;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
+import io.etcd.jetcd.api.Member;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.net.URI;
+import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
 
 /** Runs one member until the process is stopped. If its replica halts, the process ends, so that a supervisor notices. */
 @NullUnmarked // picocli fills the fields
 @Command(
         name = "node",
-        description = "Runs one member. It takes these flags of etcd.",
+        description = "Runs one member. It takes these flags of etcd, also as variables such as ETCD_NAME.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class NodeCommand implements Callable<Integer>, ReplicaListener {
@@ -48,8 +57,18 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
     private static final int RETRY_MILLIS = 100;
 
+    /** gRPC would print a stack trace for each client that speaks another protocol, such as HTTP/1. */
+    private static final java.util.logging.Logger CONNECTIONS =
+            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
+
     @Mixin
-    private final NodeFlags flags = new NodeFlags();
+    final NodeFlags flags = new NodeFlags();
+
+    @Spec
+    private CommandSpec command;
+
+    @Unmatched
+    private List<String> unknown;
 
     @Option(names = "--election-timeout", description = "In milliseconds; 1000 by default.")
     private long electionMillis = Protocol.ELECTION_TIMEOUT.toMillis();
@@ -62,52 +81,91 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     @Option(names = "--engine", description = "raft (default) or paxos, the same on all members.")
     private String engine = "raft";
 
+    private final Variables variables;
     private final CompletableFuture<Throwable> halt = new CompletableFuture<>();
+
+    NodeCommand(Variables variables) {
+        this.variables = variables;
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
+        NodeFlags.require(unknown == null, "this server lacks " + unknown + "; node --help lists its flags");
+        variables.ignoredBy(command).forEach(name -> LOG.warn("{} has no effect: its flag is given or unknown", name));
+        NodeFlags.require(progressInterval.toMillis() >= 100, "--watch-progress-notify-interval must be 100ms or more");
+        // A start that fails for its flags must not leave a directory, or a group that waits for this member.
         var factory = Protocol.named(engine).engine(Duration.ofMillis(electionMillis));
         NettyOptions network = flags.network();
         SslContext tls = flags.clientTls();
-        WantedMembers wanted = flags.wanted();
         AutopilotOptions autopilot = flags.autopilot();
-        flags.clientUrls.forEach(NodeFlags::address);
-        NodeFlags.require(progressInterval.toMillis() >= 100, "--watch-progress-notify-interval must be 100ms or more");
-        NodeFlags.require(
-                flags.metricsUrls.stream().noneMatch(NodeFlags::isSecure), "--listen-metrics-urls needs http");
+        Member member = flags.member();
+        Path data = flags.data();
+        flags.wanted(Set.of());
+        requireFreePorts();
+        CONNECTIONS.setFilter(event -> {
+            LOG.info("{}: a connection has failed: {}", flags.name, String.valueOf(event.getThrown()));
+            return false;
+        });
         try (Parts parts = new Parts()) {
-            Node node = parts.add(Node.start(NettyTransport.bind(network), RocksStorage.at(flags.data())));
+            Node node = parts.add(Node.start(NettyTransport.bind(network), RocksStorage.at(data, flags.storage())));
             Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));
             LocalProcess.exitWithParent();
             Replica.Builder builder = node.replica(GROUP)
                     .engine(factory)
                     .stateMachine(new EtcdStore())
-                    .options(Etcd.options().build())
+                    .options(Etcd.options().servesClients(true).build())
                     .listener(this);
-            for (URI url : flags.metricsUrls) {
-                parts.add(Monitoring.serve(node, NodeFlags.address(url)));
+            for (Url url : flags.metricsUrls()) {
+                parts.add(Monitoring.serve(node, url.address()));
             }
-            Replica replica =
-                    parts.add(Autopilot.start(builder, wanted, autopilot)).replica();
-            publish(replica);
-            EtcdServer server = parts.add(new EtcdServer(replica, flags.data(), progressInterval));
-            for (URI url : flags.clientUrls) {
-                server.listen(HostPort.resolved(NodeFlags.address(url)), NodeFlags.isSecure(url) ? tls : null);
+            Replica replica = parts.add(Autopilot.start(builder, () -> flags.wanted(members(node)), autopilot))
+                    .replica();
+            publish(replica, member);
+            EtcdServer server = parts.add(new EtcdServer(replica, data, progressInterval));
+            for (Url url : flags.clientUrls()) {
+                server.listen(HostPort.resolved(url.address()), url.isSecure() ? tls : null);
             }
-            LOG.info("{}: serves {}, with its data in {}", flags.name, flags.clientUrls, flags.data());
-            throw new IOException("halted: " + halt.get().getMessage(), halt.get());
+            LOG.info("{}: serves {}, with its data in {}", flags.name, flags.clientUrls(), data);
+            throw halted();
         }
     }
 
+    /** Waits until the replica halts. If it is only closed, the JVM is about to end. */
+    private IOException halted() throws InterruptedException, ExecutionException {
+        return new IOException("halted: " + halt.get().getMessage(), halt.get());
+    }
+
+    /** Tries all ports at once. Those for clients stay closed until the member can serve, so that they try another. */
+    private void requireFreePorts() throws IOException {
+        try (Parts sockets = new Parts()) {
+            for (Url url : Stream.of(List.of(flags.peerUrl()), flags.clientUrls(), flags.metricsUrls())
+                    .flatMap(List::stream)
+                    .toList()) {
+                try {
+                    sockets.add(new ServerSocket()).bind(HostPort.resolved(url.address()));
+                } catch (IOException e) {
+                    throw new IOException("cannot listen on " + url + ": " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    private static Set<PeerId> members(Node node) {
+        Replica replica = node.groups().get(GROUP);
+        return replica != null && replica.standing().phase() == Standing.Phase.MEMBER
+                ? replica.status().membership().members().keySet()
+                : Set.of();
+    }
+
     /** Waits until a command of this member is applied. After that, it shows no state from before its restart. */
-    private void publish(Replica replica) throws IOException, InterruptedException {
+    private void publish(Replica replica, Member member) throws IOException, InterruptedException, ExecutionException {
         while (true) {
             try {
-                new Etcd(replica).publish(flags.member()).get();
+                new Etcd(replica).publish(member).get();
                 return;
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof ConsensusException.Halted) {
-                    throw new IOException("halted: " + e.getCause().getMessage(), e);
+                    throw halted();
                 }
                 LOG.warn(
                         "{}: does not serve yet: {}",

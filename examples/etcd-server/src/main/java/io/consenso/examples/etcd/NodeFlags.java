@@ -5,7 +5,7 @@ package io.consenso.examples.etcd;
 import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.autopilot.AutopilotOptions;
-import io.consenso.autopilot.WantedMembers;
+import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.TlsOptions;
 import io.etcd.jetcd.api.Member;
@@ -14,13 +14,14 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Option;
@@ -34,27 +35,26 @@ final class NodeFlags {
     @Option(names = "--data-dir", description = "The directory of its data; NAME.etcd by default.")
     private Path data;
 
-    @Option(
-            names = "--listen-client-urls",
-            split = ",",
-            defaultValue = "http://localhost:2379",
-            description = "Where to serve clients; ${DEFAULT-VALUE} by default.")
-    List<URI> clientUrls;
+    @Option(names = "--listen-client-urls", description = "Where to serve clients; http://localhost:2379 by default.")
+    private String clientUrls = "http://localhost:2379";
 
-    @Option(names = "--advertise-client-urls", split = ",", description = "What the list of members tells clients.")
-    private List<URI> advertisedClientUrls;
+    @Option(names = "--advertise-client-urls", description = "What the list of members tells clients.")
+    private String advertisedClientUrls;
 
     @Option(names = "--listen-peer-urls", description = "Where to listen for the other members; one URL.")
-    private URI peerUrl;
+    private String peerUrl;
 
     @Option(names = "--initial-advertise-peer-urls", description = "Where the other members reach this one; one URL.")
-    private URI advertisedPeerUrl;
+    private String advertisedPeerUrl;
 
     @Option(
             names = "--initial-cluster",
-            split = ",",
-            description = "The wanted members, as a=http://host:2380,b=... Unlike in etcd, it counts at every start.")
-    private Map<String, URI> cluster;
+            description = "The members, as a=http://host:2380,b=... Unlike in etcd, it counts at every start: the group"
+                    + " adds those that all members list.")
+    private String cluster;
+
+    @Option(names = "--remove-members", description = "The names of members that must leave. etcd lacks this flag.")
+    private String removed = "";
 
     @Option(names = "--initial-cluster-state", description = "new (default), or existing: never found a group.")
     private String state = "new";
@@ -62,8 +62,8 @@ final class NodeFlags {
     @Option(names = "--initial-cluster-token", description = "The name of the cluster; etcd-cluster by default.")
     private String token = "etcd-cluster";
 
-    @Option(names = "--listen-metrics-urls", split = ",", description = "Where to serve /metrics, /live and /ready.")
-    List<URI> metricsUrls = List.of();
+    @Option(names = "--listen-metrics-urls", description = "Where to serve /metrics, /live and /ready.")
+    private String metricsUrls = "";
 
     @Option(names = "--cert-file", description = "The certificate for client URLs with https.")
     private Path certificate;
@@ -90,50 +90,94 @@ final class NodeFlags {
     private boolean checksPeers;
 
     Path data() {
-        return data == null ? Path.of(name + ".etcd") : data;
+        Path directory = data == null ? Path.of(name + ".etcd") : data;
+        require(
+                !Files.exists(directory.resolve("member")),
+                directory + " has the data of etcd, which this server cannot read; copy keys with etcdctl make-mirror");
+        return directory;
     }
 
-    private URI ownUrl() {
-        URI listed = cluster == null ? null : cluster.get(name.value());
-        require(cluster == null || listed != null, "--initial-cluster lacks the --name " + name);
+    RocksOptions storage() {
+        return RocksOptions.builder().cluster(token).build();
+    }
+
+    List<Url> clientUrls() {
+        return Url.parseList("--listen-client-urls", clientUrls);
+    }
+
+    List<Url> metricsUrls() {
+        List<Url> urls = metricsUrls.isEmpty() ? List.of() : Url.parseList("--listen-metrics-urls", metricsUrls);
+        require(urls.stream().noneMatch(Url::isSecure), "--listen-metrics-urls needs http");
+        return urls;
+    }
+
+    Url peerUrl() {
+        return peerUrl == null ? peers().get(name) : Url.parse("--listen-peer-urls", peerUrl);
+    }
+
+    private Map<PeerId, Url> peers() {
+        Url own = advertisedPeerUrl == null ? null : Url.parse("--initial-advertise-peer-urls", advertisedPeerUrl);
+        if (cluster == null) {
+            String listened = Objects.requireNonNullElse(peerUrl, "http://localhost:2380");
+            return Map.of(name, own == null ? Url.parse("--listen-peer-urls", listened) : own);
+        }
+        Map<PeerId, Url> peers = new TreeMap<>();
+        for (String item : cluster.strip().split(",", 0)) {
+            String[] parts = item.split("=", 2);
+            require(parts.length == 2, "--initial-cluster: expected NAME=URL, but got '" + item + "'");
+            Url url = Url.parse("--initial-cluster", parts[1]);
+            require(!peers.containsValue(url), "--initial-cluster has " + url + " twice");
+            require(peers.put(PeerId.of(parts[0].strip()), url) == null, "--initial-cluster has two URLs for " + parts[0]);
+        }
+        require(peers.containsKey(name), "--initial-cluster lacks the --name " + name);
         require(
-                listed == null || advertisedPeerUrl == null || listed.equals(advertisedPeerUrl),
+                own == null || own.equals(peers.get(name)),
                 "--initial-advertise-peer-urls differs from the URL of " + name + " in --initial-cluster");
-        return Stream.of(listed, advertisedPeerUrl, peerUrl)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(URI.create("http://localhost:2380"));
+        return peers;
     }
 
     Member member() {
-        List<URI> advertised = advertisedClientUrls == null ? clientUrls : advertisedClientUrls;
+        List<Url> advertised = advertisedClientUrls == null
+                ? clientUrls()
+                : Url.parseList("--advertise-client-urls", advertisedClientUrls);
         return Member.newBuilder()
                 .setName(name.value())
-                .addPeerURLs(ownUrl().toString())
-                .addAllClientURLs(advertised.stream().map(URI::toString).toList())
+                .addPeerURLs(peers().get(name).toString())
+                .addAllClientURLs(advertised.stream().map(Url::toString).toList())
                 .build();
     }
 
-    WantedMembers wanted() {
-        Map<PeerId, InetSocketAddress> members = new TreeMap<>(Map.of(name, address(ownUrl())));
-        if (cluster != null) {
-            cluster.forEach((member, url) -> members.put(PeerId.of(member), address(url)));
+    /**
+     * Returns the wanted members of a group that has these. Users of etcd leave out the list at a restart, or keep an old
+     * one. So a member that is only missing from it is not removed: this throws, and the autopilot changes nothing.
+     */
+    Map<PeerId, String> wanted(Set<PeerId> members) throws IOException {
+        Map<PeerId, String> wanted = new TreeMap<>();
+        peers().forEach((peer, url) -> wanted.put(peer, Addresses.format(url.address())));
+        List<PeerId> leaving = Addresses.parseIds(removed);
+        leaving.forEach(wanted::remove);
+        require(!wanted.isEmpty(), "--remove-members leaves no member");
+        Set<PeerId> missing = new TreeSet<>(members);
+        missing.removeIf(peer -> wanted.containsKey(peer) || leaving.contains(peer));
+        if (!missing.isEmpty()) {
+            throw new IOException("--initial-cluster lacks " + missing + "; list them there or in --remove-members");
         }
-        return WantedMembers.of(Addresses.formatPeers(members));
+        return wanted;
     }
 
     AutopilotOptions autopilot() {
-        require(state.equals("new") || state.equals("existing"), "--initial-cluster-state must be new or existing");
-        return AutopilotOptions.defaults().withMayFound(state.equals("new"));
+        require(state.matches("(?i)new|existing"), "--initial-cluster-state must be new or existing");
+        return AutopilotOptions.defaults().withMayFound(state.equalsIgnoreCase("new"));
     }
 
     NettyOptions network() {
-        NettyOptions.Builder network =
-                NettyOptions.builder(name, Map.of(name, address(ownUrl()))).cluster(token);
-        if (peerUrl != null) {
-            network.listen(address(peerUrl));
-        }
-        boolean isSecure = isSecure(ownUrl()) || (peerUrl != null && isSecure(peerUrl));
+        NettyOptions.Builder network = NettyOptions.builder(name, Map.of(name, peers().get(name).address()))
+                .listen(peerUrl().address())
+                .cluster(token);
+        boolean isSecure = peerUrl().isSecure();
+        require(
+                peers().values().stream().allMatch(url -> url.isSecure() == isSecure),
+                "either all URLs of peers have https, or none");
         long files = Stream.of(peerCertificate, peerKey, peerAuthorities)
                 .filter(Objects::nonNull)
                 .count();
@@ -145,7 +189,7 @@ final class NodeFlags {
 
     /** Returns the context for the client URLs with https, or null if there is none. */
     SslContext clientTls() throws IOException {
-        if (clientUrls.stream().noneMatch(NodeFlags::isSecure)) {
+        if (clientUrls().stream().noneMatch(Url::isSecure)) {
             require(
                     certificate == null && key == null && authorities == null && !checksClients,
                     "the flags for the certificates of clients need https in --listen-client-urls");
@@ -158,19 +202,6 @@ final class NodeFlags {
             tls.trustManager(authorities.toFile()).clientAuth(ClientAuth.REQUIRE);
         }
         return tls.build();
-    }
-
-    static boolean isSecure(URI url) {
-        return "https".equals(url.getScheme());
-    }
-
-    static InetSocketAddress address(URI url) {
-        require(
-                (isSecure(url) || "http".equals(url.getScheme()))
-                        && url.getPort() > 0
-                        && url.getPath().matches("/?"),
-                "a URL must be like http://host:2379 or https://host:2379, but is " + url);
-        return Addresses.parse(url.getAuthority());
     }
 
     static void require(boolean holds, String otherwise) {

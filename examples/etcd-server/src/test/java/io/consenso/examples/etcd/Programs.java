@@ -1,0 +1,119 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.consenso.cli.Consenso;
+import io.consenso.examples.LocalProcess;
+import io.consenso.examples.etcd.fixture.Members;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs the programs that a user would, and kills those that are left. Blanks separate the words of a command. */
+final class Programs implements AutoCloseable {
+    private static final int SECONDS_MAX = 30;
+
+    private final Path directory;
+    private final List<LocalProcess> started = new ArrayList<>();
+
+    Programs(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Starts etcd (which means this server), consenso, or a program on the path. Each start has a new log. */
+    LocalProcess start(String line) throws IOException {
+        List<String> words = List.of(line.strip().split(" +"));
+        List<String> command = new ArrayList<>(Members.ours(Members.SHORT_LIVED));
+        if (words.get(0).equals("consenso")) {
+            command.set(command.size() - 1, Consenso.class.getName());
+        } else if (!words.get(0).equals("etcd")) {
+            requireInstalled(words.get(0));
+            command = new ArrayList<>(words.subList(0, 1));
+        }
+        command.addAll(words.subList(1, words.size()));
+        LocalProcess process = new LocalProcess(line, command, directory.resolve(started.size() + ".log"));
+        started.add(process);
+        process.start();
+        return process;
+    }
+
+    /** Skips the test without this program, or fails it if {@code CI} is set. */
+    static void requireInstalled(String program) {
+        boolean isInstalled = Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
+        assumeTrue(isInstalled || System.getenv("CI") != null, "needs " + program);
+        assertThat(isInstalled).as("%s is on the path", program).isTrue();
+    }
+
+    /** Returns the output of a command that must succeed. */
+    String run(String line) throws Exception {
+        return run(line, "");
+    }
+
+    String run(String line, String input) throws Exception {
+        LocalProcess process = start(line);
+        try (var stream = process.process().getOutputStream()) {
+            stream.write(input.getBytes(StandardCharsets.UTF_8));
+        }
+        assertThat(exitCode(process)).as("%s:%n%s", line, output(process)).isZero();
+        return output(process);
+    }
+
+    /** Returns the output of a command that must fail. */
+    String fail(String line) throws Exception {
+        LocalProcess process = start(line);
+        assertThat(exitCode(process)).as("%s:%n%s", line, output(process)).isNotZero();
+        return output(process);
+    }
+
+    static int exitCode(LocalProcess process) throws InterruptedException {
+        assertThat(process.process().waitFor(SECONDS_MAX, TimeUnit.SECONDS)).as("end of %s", process.id()).isTrue();
+        return process.process().exitValue();
+    }
+
+    static String output(LocalProcess process) throws IOException {
+        return new String(Files.readAllBytes(process.log()), StandardCharsets.UTF_8);
+    }
+
+    static void awaitOutput(LocalProcess process, String text) throws Exception {
+        await(text, () -> !process.isRunning() || output(process).contains(text));
+        assertThat(output(process)).contains(text);
+    }
+
+    static void await(String goal, Callable<Boolean> isReached) throws Exception {
+        long start = System.nanoTime();
+        while (!isReached.call()) {
+            assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start)).as(goal).isLessThan(SECONDS_MAX);
+            Thread.sleep(100);
+        }
+    }
+
+    /** Returns the response to a request of HTTP/1, with its status line. */
+    static String get(int port, String path) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(SECONDS_MAX * 1000);
+            socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Override
+    public void close() {
+        for (LocalProcess process : started.stream().filter(LocalProcess::isRunning).toList()) {
+            process.process().descendants().forEach(ProcessHandle::destroyForcibly);
+            process.process().destroyForcibly().onExit().join();
+        }
+    }
+}
