@@ -72,6 +72,10 @@ final class OfferedCommands {
     private void addScript(String name, Path script) throws IOException, ReflectiveOperationException {
         lines.add(name);
         String text = Files.readString(script);
+        if (text.contains("--module=example-etcd")) {
+            // Its classes would bring gRPC into these tests. The tests of its own module pin its flags.
+            return;
+        }
         for (Matcher forward = FORWARD.matcher(text); forward.find(); ) {
             addScript(name, root.resolve(forward.group(1)));
         }
