@@ -52,11 +52,13 @@ record Page(String name, String text) {
         }
     }
 
-    /** Returns the pages at the root, examples/README.md and all pages below docs. */
+    /** Returns the pages at the root, those of the examples and all pages below docs. */
     static List<Page> all() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
                 Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            return Stream.concat(Stream.concat(top, docs), Stream.of(ROOT.resolve("examples/README.md")))
+            Stream<Path> examples = Stream.of("examples", "examples/jobs", "examples/etcd-server")
+                    .map(folder -> ROOT.resolve(folder).resolve("README.md"));
+            return Stream.concat(Stream.concat(top, docs), examples)
                     .map(file -> ROOT.relativize(file).toString().replace('\\', '/'))
                     .filter(name -> name.endsWith(".md"))
                     .sorted()
