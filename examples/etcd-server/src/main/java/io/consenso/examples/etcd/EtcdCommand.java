@@ -27,7 +27,8 @@ public final class EtcdCommand {
     static CommandLine commandLine(Map<String, String> environment) {
         Variables variables = new Variables(environment);
         CommandLine node = new CommandLine(new NodeCommand(variables)).setDefaultValueProvider(variables);
-        return ExampleCommand.of(new CommandLine(new EtcdCommand()).addSubcommand(node).getCommandSpec());
+        return ExampleCommand.of(
+                new CommandLine(new EtcdCommand()).addSubcommand(node).getCommandSpec());
     }
 
     static String[] words(Map<String, String> environment, String... args) {

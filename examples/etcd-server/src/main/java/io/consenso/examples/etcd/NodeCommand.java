@@ -29,10 +29,13 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.logging.ConsoleHandler;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import org.slf4j.Logger;
@@ -57,9 +60,8 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
     private static final int RETRY_MILLIS = 100;
 
-    /** gRPC would print a stack trace for each client that speaks another protocol, such as HTTP/1. */
-    private static final java.util.logging.Logger CONNECTIONS =
-            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
+    /** The JDK forgets the settings of a logger that nothing refers to. */
+    private static final java.util.logging.Logger GRPC_LOG = java.util.logging.Logger.getLogger("io.grpc");
 
     @Mixin
     final NodeFlags flags = new NodeFlags();
@@ -102,10 +104,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         Path data = flags.data();
         flags.wanted(Set.of());
         requireFreePorts();
-        CONNECTIONS.setFilter(event -> {
-            LOG.info("{}: a connection has failed: {}", flags.name, String.valueOf(event.getThrown()));
-            return false;
-        });
+        shortenLogOfGrpc();
         try (Parts parts = new Parts()) {
             Node node = parts.add(Node.start(NettyTransport.bind(network), RocksStorage.at(data, flags.storage())));
             Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));
@@ -128,6 +127,17 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
             LOG.info("{}: serves {}, with its data in {}", flags.name, flags.clientUrls(), data);
             throw halted();
         }
+    }
+
+    /** gRPC would print a stack trace whenever a client speaks HTTP/1, or cancels a call that it has not read. */
+    private static void shortenLogOfGrpc() {
+        ConsoleHandler severe = new ConsoleHandler();
+        severe.setFilter(event -> {
+            LOG.info("gRPC: {} {}", event.getMessage(), Objects.toString(event.getThrown(), ""));
+            return event.getLevel().equals(Level.SEVERE);
+        });
+        GRPC_LOG.addHandler(severe);
+        GRPC_LOG.setUseParentHandlers(false);
     }
 
     /** Waits until the replica halts. If it is only closed, the JVM is about to end. */

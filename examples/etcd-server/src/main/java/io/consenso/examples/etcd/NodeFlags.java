@@ -127,7 +127,9 @@ final class NodeFlags {
             require(parts.length == 2, "--initial-cluster: expected NAME=URL, but got '" + item + "'");
             Url url = Url.parse("--initial-cluster", parts[1]);
             require(!peers.containsValue(url), "--initial-cluster has " + url + " twice");
-            require(peers.put(PeerId.of(parts[0].strip()), url) == null, "--initial-cluster has two URLs for " + parts[0]);
+            require(
+                    peers.put(PeerId.of(parts[0].strip()), url) == null,
+                    "--initial-cluster has two URLs for " + parts[0]);
         }
         require(peers.containsKey(name), "--initial-cluster lacks the --name " + name);
         require(
@@ -171,7 +173,8 @@ final class NodeFlags {
     }
 
     NettyOptions network() {
-        NettyOptions.Builder network = NettyOptions.builder(name, Map.of(name, peers().get(name).address()))
+        NettyOptions.Builder network = NettyOptions.builder(
+                        name, Map.of(name, peers().get(name).address()))
                 .listen(peerUrl().address())
                 .cluster(token);
         boolean isSecure = peerUrl().isSecure();

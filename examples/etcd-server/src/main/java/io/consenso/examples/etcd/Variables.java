@@ -36,7 +36,8 @@ final class Variables implements IDefaultValueProvider {
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
         return byFlag.entrySet().stream()
-                .filter(each -> argument instanceof OptionSpec flag && List.of(flag.names()).contains(each.getKey()))
+                .filter(each -> argument instanceof OptionSpec flag
+                        && List.of(flag.names()).contains(each.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);

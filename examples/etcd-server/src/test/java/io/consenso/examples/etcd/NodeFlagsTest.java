@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,7 +63,9 @@ class NodeFlagsTest {
     void theStorageAndTheTransportHaveTheSameCluster() {
         NodeFlags flags = flags("--initial-cluster-token=t");
 
-        assertThat(flags.storage().cluster()).isEqualTo(flags.network().cluster()).isEqualTo("t");
+        assertThat(flags.storage().cluster())
+                .isEqualTo(flags.network().cluster())
+                .isEqualTo("t");
     }
 
     @Test
@@ -93,7 +96,8 @@ class NodeFlagsTest {
 
         assertThat(flags("--name=a").wanted(Set.of(A))).containsOnlyKeys(A);
         assertThat(flags("--name=a", two).wanted(Set.of(A))).containsOnlyKeys(A, B);
-        assertThat(flags("--name=a", two, "--remove-members=b,c").wanted(Set.of(A, B, C))).containsOnlyKeys(A);
+        assertThat(flags("--name=a", two, "--remove-members=b,c").wanted(Set.of(A, B, C)))
+                .containsOnlyKeys(A);
         assertThatThrownBy(() -> flags("--name=a").wanted(Set.of(A, B, C))).hasMessageContaining("lacks [b, c]");
         assertThatThrownBy(() -> flags("--name=a", two).wanted(Set.of(A, B, C))).hasMessageContaining("lacks [c]");
     }
@@ -162,6 +166,6 @@ class NodeFlagsTest {
     private static CommandLine node(Map<String, String> environment, String... args) {
         CommandLine line = EtcdCommand.commandLine(environment);
         line.parseArgs(EtcdCommand.words(environment, args));
-        return line.getSubcommands().get("node");
+        return Objects.requireNonNull(line.getSubcommands().get("node"));
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,9 +49,9 @@ class OperationTest {
 
         stop("abc");
         start("ab", cluster("ab"));
-        Programs.awaitOutput(members.get('a'), "--initial-cluster lacks [c]");
+        Programs.awaitOutput(member('a'), "--initial-cluster lacks [c]");
         start("c", "");
-        Programs.awaitOutput(members.get('c'), "--initial-cluster lacks [a, b]");
+        Programs.awaitOutput(member('c'), "--initial-cluster lacks [a, b]");
         assertThat(voters()).isEqualTo("abc");
 
         stop("abc");
@@ -98,13 +99,16 @@ class OperationTest {
             LocalProcess holder = programs.start(a + recipe);
             Programs.awaitOutput(holder, key);
             LocalProcess waiter = programs.start(a + recipe);
-            Programs.await("two keys", () -> etcdctl('a', "get -w fields --prefix " + key).contains("\"Count\" : 2"));
+            Programs.await(
+                    "two keys",
+                    () -> etcdctl('a', "get -w fields --prefix " + key).contains("\"Count\" : 2"));
             assertThat(Programs.output(waiter)).isEmpty();
             holder.stop();
             Programs.awaitOutput(waiter, key);
         }
 
-        assertThat(programs.run(a + "txn", "version(\"k\") = \"0\"\n\nput k first\n\nget k\n\n")).startsWith("SUCCESS");
+        assertThat(programs.run(a + "txn", "version(\"k\") = \"0\"\n\nput k first\n\nget k\n\n"))
+                .startsWith("SUCCESS");
         LocalProcess watch = programs.start(a + "watch k --rev=1 --prev-kv");
         programs.start(a + "make-mirror --prefix=k 127.0.0.1:" + port('b', 0));
         Programs.await("the copy", () -> etcdctl('b', "get k").contains("first"));
@@ -125,7 +129,11 @@ class OperationTest {
                 name,
                 programs.start("etcd --name %s --data-dir %s --listen-client-urls %s --listen-peer-urls %s %s"
                         .formatted(name, directory.resolve(String.valueOf(name)), url(name, 0), url(name, 1), flags)));
-        return members.get(name);
+        return member(name);
+    }
+
+    private LocalProcess member(char name) {
+        return Objects.requireNonNull(members.get(name));
     }
 
     private void start(String names, String flags) throws Exception {
@@ -134,19 +142,24 @@ class OperationTest {
         }
         for (char name : names.toCharArray()) {
             if (!flags.contains("--remove-members=" + name)) {
-                Programs.awaitOutput(members.get(name), ": serves");
+                Programs.awaitOutput(member(name), ": serves");
             }
         }
     }
 
     private void stop(String names) throws InterruptedException {
-        assertThat(new LocalCluster<>(names.chars().mapToObj(name -> members.get((char) name)).toList()).stop())
+        assertThat(new LocalCluster<>(names.chars()
+                                .mapToObj(name -> member((char) name))
+                                .toList())
+                        .stop())
                 .isTrue();
     }
 
     private String cluster(String names) {
         return "--initial-cluster "
-                + names.chars().mapToObj(name -> (char) name + "=" + url((char) name, 1)).collect(joining(","));
+                + names.chars()
+                        .mapToObj(name -> (char) name + "=" + url((char) name, 1))
+                        .collect(joining(","));
     }
 
     private String voters() throws Exception {

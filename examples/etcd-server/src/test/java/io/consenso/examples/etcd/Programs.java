@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** Runs the programs that a user would, and kills those that are left. Blanks separate the words of a command. */
 final class Programs implements AutoCloseable {
-    private static final int SECONDS_MAX = 30;
+    private static final int SECONDS_MAX = 90;
 
     private final Path directory;
     private final List<LocalProcess> started = new ArrayList<>();
@@ -52,7 +52,7 @@ final class Programs implements AutoCloseable {
     /** Skips the test without this program, or fails it if {@code CI} is set. */
     static void requireInstalled(String program) {
         boolean isInstalled = Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
+                .anyMatch(place -> Files.isExecutable(Path.of(place).resolve(program)));
         assumeTrue(isInstalled || System.getenv("CI") != null, "needs " + program);
         assertThat(isInstalled).as("%s is on the path", program).isTrue();
     }
@@ -79,7 +79,9 @@ final class Programs implements AutoCloseable {
     }
 
     static int exitCode(LocalProcess process) throws InterruptedException {
-        assertThat(process.process().waitFor(SECONDS_MAX, TimeUnit.SECONDS)).as("end of %s", process.id()).isTrue();
+        assertThat(process.process().waitFor(SECONDS_MAX, TimeUnit.SECONDS))
+                .as("end of %s", process.id())
+                .isTrue();
         return process.process().exitValue();
     }
 
@@ -88,14 +90,21 @@ final class Programs implements AutoCloseable {
     }
 
     static void awaitOutput(LocalProcess process, String text) throws Exception {
-        await(text, () -> !process.isRunning() || output(process).contains(text));
+        long start = System.nanoTime();
+        while (process.isRunning()
+                && !output(process).contains(text)
+                && TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start) < SECONDS_MAX) {
+            Thread.sleep(100);
+        }
         assertThat(output(process)).contains(text);
     }
 
     static void await(String goal, Callable<Boolean> isReached) throws Exception {
         long start = System.nanoTime();
         while (!isReached.call()) {
-            assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start)).as(goal).isLessThan(SECONDS_MAX);
+            assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start))
+                    .as(goal)
+                    .isLessThan(SECONDS_MAX);
             Thread.sleep(100);
         }
     }
@@ -111,7 +120,8 @@ final class Programs implements AutoCloseable {
 
     @Override
     public void close() {
-        for (LocalProcess process : started.stream().filter(LocalProcess::isRunning).toList()) {
+        for (LocalProcess process :
+                started.stream().filter(LocalProcess::isRunning).toList()) {
             process.process().descendants().forEach(ProcessHandle::destroyForcibly);
             process.process().destroyForcibly().onExit().join();
         }

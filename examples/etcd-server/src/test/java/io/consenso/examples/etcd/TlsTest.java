@@ -65,10 +65,13 @@ class TlsTest {
                 .isEqualTo("OK\n");
         ManagedChannel anonymous = NettyChannelBuilder.forAddress("127.0.0.1", ports.get(0))
                 .proxyDetector(target -> null)
-                .sslContext(GrpcSslContexts.forClient().trustManager(directory.resolve("ca.crt").toFile()).build())
+                .sslContext(GrpcSslContexts.forClient()
+                        .trustManager(directory.resolve("ca.crt").toFile())
+                        .build())
                 .build();
         try {
-            assertThatThrownBy(() -> MaintenanceGrpc.newBlockingStub(anonymous).status(StatusRequest.getDefaultInstance()))
+            assertThatThrownBy(
+                            () -> MaintenanceGrpc.newBlockingStub(anonymous).status(StatusRequest.getDefaultInstance()))
                     .hasMessageStartingWith("UNAVAILABLE");
         } finally {
             anonymous.shutdownNow();
@@ -102,7 +105,8 @@ class TlsTest {
         assertThat(programs.fail(member(0, ""))).contains("consenso:member:m0");
 
         issue("m0", SEC_1, true);
-        assertThat(programs.fail(member(0, "").replaceFirst("m0\\.key", "missing.key"))).contains("missing.key");
+        assertThat(programs.fail(member(0, "").replaceFirst("m0\\.key", "missing.key")))
+                .contains("missing.key");
         assertThat(directory.resolve("m0")).doesNotExist();
     }
 
@@ -113,8 +117,9 @@ class TlsTest {
                 "subjectAltName=IP:127.0.0.1" + (isMember ? ",URI:consenso:member:" + name : ""));
         run("openssl " + keyForm.formatted(file + ".key"));
         run("openssl req -new -key " + file + ".key -out DIR/request -subj /CN=" + name);
-        run("openssl x509 -req -in DIR/request -CA DIR/ca.crt -CAkey DIR/ca.key -CAcreateserial -extfile DIR/names -out "
-                + file + ".crt");
+        run(
+                "openssl x509 -req -in DIR/request -CA DIR/ca.crt -CAkey DIR/ca.key -CAcreateserial -extfile DIR/names -out "
+                        + file + ".crt");
     }
 
     private String member(int number, String flags) {

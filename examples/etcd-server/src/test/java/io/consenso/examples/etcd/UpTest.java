@@ -40,7 +40,7 @@ class UpTest {
             assertThat(Programs.get(port + 2, "/metrics")).contains("group=\"etcd\"");
             assertThat(Programs.get(port, "/health")).doesNotStartWith("HTTP/1.1 200");
             Path log = directory.resolve("data/a.log");
-            Programs.await("a line about HTTP/1", () -> Files.readString(log).contains("a connection has failed"));
+            Programs.await("a line about HTTP/1", () -> Files.readString(log).contains("Unexpected HTTP/1.x request"));
 
             List<ProcessHandle> members = up.process().children().toList();
             assertThat(up.stop()).isTrue();
