@@ -16,9 +16,11 @@ import java.util.TreeMap;
 
 /** The history in one round. Watchers at the same position share the changes that it reads. */
 final class Round {
+    /** How many batches a round keeps, and reads for one stream. */
+    static final int BATCHES_MAX = 16;
+
     private static final int BATCH_BYTES = 256 << 10;
     private static final int ENTRY_BYTES = 128;
-    private static final int BATCHES_MAX = 16;
 
     /**
      * Consecutive changes.
@@ -42,6 +44,7 @@ final class Round {
     final History history;
 
     private final Map<Place, Batch> batches = new HashMap<>();
+    private int reads;
 
     Round(History history) {
         this.history = history;
@@ -54,7 +57,12 @@ final class Round {
         return batches.computeIfAbsent(first, this::read);
     }
 
+    int reads() {
+        return reads;
+    }
+
     private Batch read(Place first) {
+        reads++;
         List<History.Entry> entries = new ArrayList<>();
         NavigableMap<ByteString, List<Integer>> byKey = new TreeMap<>(KeyRange.ORDER);
         long bytes = 0;

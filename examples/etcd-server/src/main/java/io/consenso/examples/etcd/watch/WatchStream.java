@@ -44,6 +44,12 @@ public final class WatchStream {
     /** The watchers, in the order in which they get their turn. */
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
 
+    /**
+     * The requests that are older than the view of the next round. Only these are handled in it, or a watch from now on
+     * could get a write that was answered before.
+     */
+    private int olderRequests;
+
     private volatile boolean isProgressDue;
     private long progressRequests;
     private long nextId;
@@ -79,26 +85,38 @@ public final class WatchStream {
             isProgressDue = false;
             watchers.values().forEach(Watcher::notifyProgress);
         }
-        while (!requests.isEmpty() && output.isReady() && (watchers.isEmpty() || !first().isInFragments())) {
+        for (; olderRequests > 0 && output.isReady() && !isInFragments(); olderRequests--) {
             handle(requests.remove(), round.history);
             output.handled();
         }
+        boolean isBehind = advance(round);
+        answerProgress(round.history);
+        olderRequests = requests.size();
+        return (isBehind || (olderRequests > 0 && !isInFragments())) && output.isReady();
+    }
+
+    /** Returns whether a watcher may have more to send. */
+    private boolean advance(Round round) {
         boolean isBehind = false;
-        for (int turns = watchers.size(); turns > 0 && output.isReady(); turns--) {
+        int readsMax = round.reads() + Round.BATCHES_MAX;
+        int turns = watchers.size();
+        for (; turns > 0 && round.reads() < readsMax && output.isReady(); turns--) {
             Watcher watcher = first();
             boolean continues = watcher.advance(round);
-            if (continues && watcher.isInFragments()) {
-                // Clients join consecutive fragments, so nothing else may come between them.
-                return output.isReady();
+            isBehind |= continues && watcher.isBehind(round.history);
+            if (continues && watcher.keepsTurn(watchers.size())) {
+                return isBehind;
             }
             watchers.remove(watcher.id);
             if (continues) {
                 watchers.put(watcher.id, watcher);
-                isBehind |= watcher.isBehind(round.history);
             }
         }
-        answerProgress(round.history);
-        return (isBehind || !requests.isEmpty()) && output.isReady();
+        return isBehind || turns > 0;
+    }
+
+    private boolean isInFragments() {
+        return !watchers.isEmpty() && first().isInFragments();
     }
 
     private Watcher first() {

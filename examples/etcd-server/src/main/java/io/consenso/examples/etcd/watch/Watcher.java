@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.etcd.watch;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.examples.etcd.store.History;
 import io.consenso.examples.etcd.store.KeyRange;
 import io.consenso.examples.etcd.store.NewerFields;
@@ -31,10 +33,10 @@ final class Watcher {
     private final int responseBytesMax;
     private final WatchStream.Output output;
 
-    /** The events in front of {@link #next} that wait for the end of their revision. */
-    private final List<Event> held = new ArrayList<>();
+    /** The events that wait for the end of their revision, encoded as a response. Objects need up to eight times more. */
+    private ByteString held = ByteString.EMPTY;
 
-    private long heldBytes;
+    private long lastRevision;
     private Place next;
     private boolean isInFragments;
     private boolean isQuiet = true;
@@ -73,6 +75,8 @@ final class Watcher {
     }
 
     private void read(Round.Batch batch) {
+        List<Event> events = new ArrayList<>();
+        long total = held.size();
         for (History.Entry entry : batch.within(range)) {
             if (request.getFiltersValueList().contains(entry.event().getTypeValue())) {
                 continue;
@@ -80,29 +84,36 @@ final class Watcher {
             Event event = request.getPrevKv() ? entry.eventWithPrevious() : entry.event();
             int bytes = event.getSerializedSize() + EVENT_BYTES;
             long revision = entry.place().revision();
-            boolean continues =
-                    !held.isEmpty() && held.get(held.size() - 1).getKv().getModRevision() == revision;
-            if (!held.isEmpty() && heldBytes + bytes > (continues ? responseBytesMax : RESPONSE_BYTES)) {
+            boolean continues = revision == lastRevision;
+            if (total > 0 && total + bytes > (continues ? responseBytesMax : RESPONSE_BYTES)) {
                 next = continues ? entry.place() : Place.startOf(revision);
-                send();
+                send(events);
                 return;
             }
-            held.add(event);
-            heldBytes += bytes;
+            events.add(event);
+            total += bytes;
+            lastRevision = revision;
         }
         next = batch.end();
-        if (next.isStart() && !held.isEmpty()) {
-            send();
+        if (!next.isStart()) {
+            held = held.concat(
+                    WatchResponse.newBuilder().addAllEvents(events).build().toByteString());
+        } else if (total > 0) {
+            send(events);
         }
     }
 
     /** Some clients continue behind the revision of the header, so it is never that of a change that is not sent. */
-    private void send() {
+    private void send(List<Event> events) {
         isInFragments = !next.isStart();
-        WatchResponse.Builder response = response(id, next.revision() - 1).addAllEvents(held);
+        WatchResponse.Builder response = response(id, next.revision() - 1);
+        try {
+            response.mergeFrom(held).addAllEvents(events);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
         output.send(isInFragments ? response.setUnknownFields(NewerFields.FRAGMENT) : response);
-        held.clear();
-        heldBytes = 0;
+        held = ByteString.EMPTY;
         isQuiet = false;
         owesProgress = false;
     }
@@ -118,7 +129,15 @@ final class Watcher {
 
     /** Returns whether the client has all events up to the newest revision, and has not asked for a later start. */
     boolean isCurrent(History history) {
-        return next.revision() == history.revision() + 1;
+        return next.isStart() && next.revision() == history.revision() + 1;
+    }
+
+    /**
+     * Returns whether the other watchers of the stream must wait. Clients join consecutive fragments, so nothing may come
+     * between them. And only one watcher of a stream may hold more than its share of a response.
+     */
+    boolean keepsTurn(int watchers) {
+        return isInFragments || held.size() > RESPONSE_BYTES / watchers;
     }
 
     boolean isInFragments() {
