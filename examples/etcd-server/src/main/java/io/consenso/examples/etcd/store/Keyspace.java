@@ -88,6 +88,15 @@ class Keyspace {
                         new Row(Layout.string(key), tables.get(Layout.KEYS, key).orElseThrow()));
     }
 
+    /** Returns a key as it was in front of a revision that has replaced this version, unless that is compacted. */
+    final Optional<Row> before(Row replaced, long revision) {
+        if (replaced.version().getNumber() == 0 || revision <= head.getCompacted()) {
+            return Optional.empty();
+        }
+        // A transaction can put a key and then delete it.
+        return replaced.version().getRevision() < revision ? Optional.of(replaced) : at(replaced, revision - 1);
+    }
+
     private Optional<Row> at(Row newest, long revision) {
         Optional<Row> then = newest.version().getRevision() <= revision
                 ? Optional.of(newest)

@@ -20,12 +20,30 @@ public final class Requests {
     /** The maximum length of a request that writes. */
     public static final int BYTES_MAX = 1536 << 10;
 
+    /** etcd counts its own envelope, which has this length or a byte more. */
+    private static final int ENVELOPE_BYTES = 17;
+
     private static final int OPERATIONS_MAX = 128;
+
+    /** Protocol Buffers could not read the reply of a transaction that is nested more deeply. */
+    private static final int DEPTH_MAX = 48;
 
     private Requests() {}
 
     /** Throws {@code Rejected} if etcd refuses the request without looking at its keys. */
     public static void requireValid(Message request) {
+        if (request instanceof TxnRequest transaction) {
+            requireValid(transaction, OPERATIONS_MAX, 1);
+            Writes.of(transaction.getSuccessList());
+            Writes.of(transaction.getFailureList());
+        } else {
+            requireValidOperation(request);
+        }
+        EtcdError.REQUEST_TOO_LARGE.throwIf(
+                request.getSerializedSize() + ENVELOPE_BYTES > BYTES_MAX && !onlyReads(request));
+    }
+
+    private static void requireValidOperation(Message request) {
         if (request instanceof PutRequest put) {
             EtcdError.EMPTY_KEY.throwIf(put.getKey().isEmpty());
             EtcdError.VALUE_PROVIDED.throwIf(
@@ -37,25 +55,20 @@ public final class Requests {
                     || range.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED);
         } else if (request instanceof DeleteRangeRequest delete) {
             EtcdError.EMPTY_KEY.throwIf(delete.getKey().isEmpty());
-        } else if (request instanceof TxnRequest transaction) {
-            requireValid(transaction, OPERATIONS_MAX);
-            Writes.of(transaction.getSuccessList());
-            Writes.of(transaction.getFailureList());
         }
-        EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize() > BYTES_MAX && !onlyReads(request));
     }
 
-    private static void requireValid(TxnRequest request, int operationsMax) {
+    private static void requireValid(TxnRequest request, int operationsMax, int depth) {
         int count = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
-        EtcdError.TOO_MANY_OPERATIONS.throwIf(count > operationsMax);
+        EtcdError.TOO_MANY_OPERATIONS.throwIf(count > operationsMax || depth > DEPTH_MAX);
         request.getCompareList()
                 .forEach(compare -> EtcdError.EMPTY_KEY.throwIf(compare.getKey().isEmpty()));
         operations(request).forEach(operation -> {
             switch (operation.getRequestCase()) {
-                case REQUEST_RANGE -> requireValid(operation.getRequestRange());
-                case REQUEST_PUT -> requireValid(operation.getRequestPut());
-                case REQUEST_DELETE_RANGE -> requireValid(operation.getRequestDeleteRange());
-                case REQUEST_TXN -> requireValid(operation.getRequestTxn(), operationsMax - count);
+                case REQUEST_RANGE -> requireValidOperation(operation.getRequestRange());
+                case REQUEST_PUT -> requireValidOperation(operation.getRequestPut());
+                case REQUEST_DELETE_RANGE -> requireValidOperation(operation.getRequestDeleteRange());
+                case REQUEST_TXN -> requireValid(operation.getRequestTxn(), operationsMax - count, depth + 1);
                 case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.rejection();
             }
         });

@@ -25,8 +25,12 @@ record Transaction(boolean succeeded, List<RequestOp> operations, List<Transacti
         Transaction decided = decide(keys, request);
         // This order decides which of several errors the client gets.
         decided.leaves().filter(RequestOp::hasRequestPut).forEach(put -> requireValid(keys, put.getRequestPut()));
-        decided.leaves()
-                .forEach(read -> keys.requireReadable(read.getRequestRange().getRevision()));
+        decided.leaves().forEach(read -> {
+            long revision = read.getRequestRange().getRevision();
+            keys.requireReadable(revision);
+            // Only in a transaction, etcd counts a negative revision as compacted.
+            EtcdError.COMPACTED.throwIf(revision < 0 && revision < keys.head.getCompacted());
+        });
         return decided.run(keys).setHeader(keys.header()).build();
     }
 
