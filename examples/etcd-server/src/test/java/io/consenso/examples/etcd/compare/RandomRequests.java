@@ -151,7 +151,7 @@ final class RandomRequests {
             case 0 -> revision + 1 + random.nextInt(2);
             case 1 -> compacted - random.nextInt(2);
             case 2 -> oneOf(List.of(-1L, -2L, 1L, Long.MIN_VALUE, Long.MAX_VALUE));
-            case 3, 4, 5 -> random.nextLong(Math.max(1, compacted), revision + 1);
+            case 3, 4, 5 -> random.nextLong(Math.max(1, Math.min(compacted, revision)), revision + 1);
             default -> Math.max(1, revision - random.nextInt(bulk > 0 ? 3 : 20));
         };
     }

@@ -94,6 +94,10 @@ final class Traffic {
         // The requests are drawn for the revision that the delete will have.
         long deletedAt = ++draw.revision;
         List<Message> burst = new ArrayList<>();
+        RangeRequest tail = RangeRequest.newBuilder()
+                .setKey(RandomRequests.bulkKey(count - 20))
+                .setRangeEnd(delete.getRangeEnd())
+                .build();
         if (byLease) {
             burst.addAll(List.of(LeaseRevokeRequest.newBuilder().setID(lease).build(), grant));
         } else {
@@ -106,8 +110,9 @@ final class Traffic {
             DeleteRangeRequest most = delete.toBuilder()
                     .setRangeEnd(RandomRequests.bulkKey(count - 2))
                     .build();
-            burst.add(draw.oneIn(2) ? delete : RandomRequests.transactionOf(List.of(most, read, last, read)));
+            burst.add(draw.oneIn(2) ? delete : RandomRequests.transactionOf(List.of(most, read, last, tail)));
         }
+        burst.add(tail);
         burst.addAll(followers(deletedAt, compacts));
         draw.revision--;
         both.sendAll(burst);

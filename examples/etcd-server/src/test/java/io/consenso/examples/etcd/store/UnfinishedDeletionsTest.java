@@ -49,8 +49,8 @@ class UnfinishedDeletionsTest {
     @Test
     @Tag("process")
     void theStoreEqualsAModel(@TempDir Path directory) throws IOException {
-        run(directory, Long.getLong("consenso.seed", 1), 2, 25);
-        assertThat(seen).contains("put", "delete");
+        run(directory, Long.getLong("consenso.seed", 1), 3, 25);
+        assertThat(seen).contains("put", "chore");
     }
 
     @Test
