@@ -9,6 +9,7 @@ import io.consenso.runtime.Replica;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ public final class EtcdServer implements AutoCloseable {
 
     private static final int STOP_SECONDS_MAX = 2;
 
+    private final Replica replica;
     private final Cluster cluster;
     private final Watches watches;
     private final Services services;
@@ -49,6 +51,7 @@ public final class EtcdServer implements AutoCloseable {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the tasks end with the timer
     public EtcdServer(Replica replica, Path data, Duration progressInterval) {
+        this.replica = replica;
         cluster = new Cluster(replica, data);
         watches = Watches.start(replica);
         services = new Services(new Etcd(replica), cluster, watches);
@@ -58,12 +61,23 @@ public final class EtcdServer implements AutoCloseable {
         timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Listens on an address, with TLS if there is a context. Returns the port. */
-    public synchronized int listen(InetSocketAddress address, @Nullable SslContext tls) throws IOException {
+    /**
+     * Listens on an address, with TLS if there is a context. Returns the port.
+     *
+     * @param sockets from {@code NettyTransport.newServer}, so that one thread serves the clients and the peers
+     */
+    @SuppressWarnings("deprecation") // Netty returns its factory with the old type
+    public synchronized int listen(ServerBootstrap sockets, InetSocketAddress address, @Nullable SslContext tls) throws IOException {
+        var config = sockets.config();
         Server server = NettyServerBuilder.forAddress(address)
                 .sslContext(tls)
+                .bossEventLoopGroup(config.group())
+                .workerEventLoopGroup(config.childGroup())
+                .channelFactory(() -> config.channelFactory().newChannel())
                 // No call blocks.
-                .directExecutor()
+                .executor(new Batches(replica, config.childGroup()))
+                // A window that adapts costs a ping for each lone request.
+                .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
