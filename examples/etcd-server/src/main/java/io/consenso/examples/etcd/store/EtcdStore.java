@@ -11,6 +11,7 @@ import io.consenso.Schema;
 import io.consenso.examples.etcd.proto.Chore;
 import io.consenso.examples.etcd.proto.Head;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
+import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.Tables;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.CompactionResponse;
@@ -28,6 +29,7 @@ import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.concurrent.TimeUnit;
+import org.rocksdb.ColumnFamilyOptions;
 
 /**
  * The state machine. Its commands are the requests of etcd that write, and its replies their responses. {@link Reads} and
@@ -73,6 +75,16 @@ public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, 
                 Layout.LEASES,
                 Layout.ATTACHED,
                 Layout.MEMBERS);
+    }
+
+    /** Each put reads its key first. So that read skips a memtable that lacks the key, and looks at few files. */
+    @Override
+    protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+        if (table.equals(Layout.KEYS)) {
+            options.setMemtableWholeKeyFiltering(true)
+                    .setMemtablePrefixBloomSizeRatio(0.02)
+                    .setLevel0FileNumCompactionTrigger(4);
+        }
     }
 
     @Override
