@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
@@ -69,8 +70,11 @@ final class Speed implements Callable<Integer> {
     @Mixin
     private final Setup setup = new Setup();
 
-    @Option(names = "--warm-up", description = "Seconds of all loads for each server before the rounds; 60 by default.")
-    private Duration warmUp = Duration.ofSeconds(60);
+    @Option(names = "--warm-up", description = "Seconds of all loads for each server before the rounds; 120 by default.")
+    private Duration warmUp = Duration.ofSeconds(120);
+
+    @Option(names = "--etcd-warm-up", description = "Other seconds for etcd, which compiles nothing.")
+    private Optional<Duration> etcdWarmUp = Optional.empty();
 
     @Option(names = "--seconds", description = "How long each of the four loads runs in a round; 3 by default.")
     private Duration time = Duration.ofSeconds(3);
@@ -104,7 +108,7 @@ final class Speed implements Callable<Integer> {
     private List<Results> measure(List<Side> sides) throws Exception {
         List<Results> all = new ArrayList<>();
         for (Side side : sides) {
-            warmUp(side);
+            warmUp(side, all.isEmpty() ? warmUp : etcdWarmUp.orElse(warmUp));
             all.add(new Results(side, new EnumMap<>(Figure.class)));
         }
         for (int round = 0; round < rounds; round++) {
@@ -120,8 +124,8 @@ final class Speed implements Callable<Integer> {
         return all;
     }
 
-    private void warmUp(Side side) throws Exception {
-        LongPredicate warms = Load.during(warmUp);
+    private static void warmUp(Side side, Duration time) throws Exception {
+        LongPredicate warms = Load.during(time);
         Load.<PutResponse>run(IN_FLIGHT, number -> number < KEYS, (number, response) -> side.keys(number)
                 .put(put(key(number)), response));
         while (warms.test(0)) {
@@ -220,8 +224,11 @@ final class Speed implements Callable<Integer> {
         return ByteString.copyFromUtf8("/speed/" + (KEYS + number));
     }
 
+    /** Takes the mean of the two nearest values, so that an even number of rounds favours no side. */
     private static double percentile(List<Double> values, int percent) {
-        return values.stream().sorted().toList().get(values.size() * percent / 100);
+        List<Double> sorted = values.stream().sorted().toList();
+        int hundredths = (values.size() - 1) * percent;
+        return (sorted.get(hundredths / 100) + sorted.get((hundredths + 99) / 100)) / 2;
     }
 
     private static void compare(Results ours, Results etcd) {
