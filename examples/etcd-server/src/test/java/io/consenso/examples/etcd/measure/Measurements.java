@@ -7,8 +7,8 @@ import io.consenso.examples.ExampleCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine.Command;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 /** The command line of {@code lab/etcd}. */
 @Command(

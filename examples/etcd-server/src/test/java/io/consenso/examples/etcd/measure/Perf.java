@@ -55,7 +55,11 @@ final class Perf implements Callable<Integer> {
                 IntStream.range(0, Side.MEMBERS).mapToObj(side.members::url).collect(Collectors.joining(","));
         Path output = Files.createTempFile("check-perf", ".txt");
         Process check = new ProcessBuilder(
-                        "etcdctl", "--endpoints=" + endpoints, "check", "perf", "--load=" + load,
+                        "etcdctl",
+                        "--endpoints=" + endpoints,
+                        "check",
+                        "perf",
+                        "--load=" + load,
                         // The keys of a check that could not delete them would stop the next one.
                         "--prefix=/perf-" + load + "/")
                 .redirectErrorStream(true)

@@ -15,13 +15,16 @@ final class Setup {
     @Option(names = "--engine", description = "raft (default) or paxos.")
     private String engine = "raft";
 
-    @Option(names = "--data", description = "Where to create the data, which is deleted at the end; the temporary directory by default.")
+    @Option(
+            names = "--data",
+            description = "Where to create the data, which is deleted at the end; the temporary directory by default.")
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
     /** Starts this server, with further options for its JVMs. */
     Side ours(String javaOptions) throws IOException, InterruptedException {
         String all = "JAVA_OPTS=" + javaOptions + " " + System.getenv().getOrDefault("JAVA_OPTS", "");
-        return Side.start("Consenso", List.of("env", all, System.getProperty("etcd.script")), data, "--engine=" + engine);
+        return Side.start(
+                "Consenso", List.of("env", all, System.getProperty("etcd.script")), data, "--engine=" + engine);
     }
 
     /** Starts etcd. Its default quota of 2 GiB would end a long run. */

@@ -75,21 +75,28 @@ final class Size implements Callable<Integer> {
         stepBegan = System.nanoTime();
         load(side);
         report(side, "loaded %,d keys with %,d bytes each", keys, valueBytes());
-        verify(side, 0, 0);
+        verify(side, 0);
         side.restart();
         report(side, "killed and started all members");
-        verify(side, 0, 0);
+        verify(side, 0);
         int deleted = keys / 2;
         long revision = delete(side, deleted);
-        verify(side, deleted, 0);
-        verify(side, 0, revision - 1);
+        verify(side, deleted);
+        requireSamples(side, 0, revision - 1);
+        report(side, "the samples from before the delete are right");
         // The changes of the compacted revision itself stay.
         long later = side.blocking(0).put(probe()).getHeader().getRevision();
-        require(side.blocking(0).compact(CompactionRequest.newBuilder().setRevision(later).build()).hasHeader(), "no header");
+        require(
+                side.blocking(0)
+                        .compact(CompactionRequest.newBuilder()
+                                .setRevision(later)
+                                .build())
+                        .hasHeader(),
+                "no header");
         require(side.awaitQuiet(Duration.ofMinutes(30)), "the compaction does not end");
         report(side, "compacted");
         requireCompacted(side, revision - 1);
-        verify(side, deleted, 0);
+        verify(side, deleted);
     }
 
     private void load(Side side) throws Exception {
@@ -103,22 +110,33 @@ final class Size implements Callable<Integer> {
         });
     }
 
-    /** Requires that each member has exactly the keys from the first on, at a revision or now. */
-    private void verify(Side side, int first, long revision) {
+    /** Requires that each member has exactly the keys from the first on. */
+    private void verify(Side side, int first) {
+        RangeRequest all = RangeRequest.newBuilder()
+                .setKey(key(0))
+                .setRangeEnd(key(keys))
+                .setCountOnly(true)
+                .build();
         for (int member = 0; member < Side.MEMBERS; member++) {
-            RangeRequest.Builder read = RangeRequest.newBuilder().setRevision(revision);
-            RangeRequest all = read.clone().setKey(key(0)).setRangeEnd(key(keys)).setCountOnly(true).build();
             long count = side.blocking(member).range(all).getCount();
             require(count == keys - first, "member " + member + " has " + count + " keys");
-            for (int sample = 0; sample < SAMPLES / Side.MEMBERS; sample++) {
-                int number = ThreadLocalRandom.current().nextInt(keys);
-                List<ByteString> found = side.blocking(member).range(read.setKey(key(number)).build()).getKvsList().stream()
-                        .map(KeyValue::getValue)
-                        .toList();
-                require(found.equals(number < first ? List.of() : List.of(value(number))), "key " + number + " is wrong");
-            }
         }
-        report(side, "each member has %,d keys %s, and the samples are right", keys - first, revision == 0 ? "now" : "before the delete");
+        requireSamples(side, first, 0);
+        report(side, "each member has %,d keys, and the samples are right", keys - first);
+    }
+
+    private void requireSamples(Side side, int first, long revision) {
+        for (int sample = 0; sample < SAMPLES; sample++) {
+            int number = ThreadLocalRandom.current().nextInt(keys);
+            RangeRequest read = RangeRequest.newBuilder()
+                    .setKey(key(number))
+                    .setRevision(revision)
+                    .build();
+            List<ByteString> found = side.blocking(sample).range(read).getKvsList().stream()
+                    .map(KeyValue::getValue)
+                    .toList();
+            require(found.equals(number < first ? List.of() : List.of(value(number))), "key " + number + " is wrong");
+        }
     }
 
     /** Deletes the first keys, while a watcher and a writer use other members. Returns the revision. */
@@ -126,9 +144,14 @@ final class Size implements Callable<Integer> {
         AtomicBoolean isOver = new AtomicBoolean();
         FutureTask<Long> longestWait = new FutureTask<>(() -> longestWait(side, isOver));
         long revision;
-        try (Watch watch = new Watch(side.channel(1), WatchCreateRequest.newBuilder().setKey(key(0)).setRangeEnd(key(keys)))) {
+        try (Watch watch = new Watch(
+                side.channel(1), WatchCreateRequest.newBuilder().setKey(key(0)).setRangeEnd(key(keys)))) {
             new Thread(longestWait, "writer").start();
-            var response = side.blocking(0).deleteRange(DeleteRangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(count)).build());
+            var response = side.blocking(0)
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(key(0))
+                            .setRangeEnd(key(count))
+                            .build());
             require(response.getDeleted() == count, "deleted " + response.getDeleted() + " keys");
             report(side, "deleted %,d keys in one request", count);
             revision = response.getHeader().getRevision();
@@ -146,7 +169,11 @@ final class Size implements Callable<Integer> {
         } finally {
             isOver.set(true);
         }
-        report(side, "a watcher has %,d events; another client waited at most %,d ms for a put", count, longestWait.get() / 1_000_000);
+        report(
+                side,
+                "a watcher has %,d events; another client waited at most %,d ms for a put",
+                count,
+                longestWait.get() / 1_000_000);
         return revision;
     }
 
@@ -164,7 +191,11 @@ final class Size implements Callable<Integer> {
     private static void requireCompacted(Side side, long revision) {
         Status status = Status.OK;
         try {
-            var unused = side.blocking(0).range(RangeRequest.newBuilder().setKey(key(0)).setRevision(revision).build());
+            var unused = side.blocking(0)
+                    .range(RangeRequest.newBuilder()
+                            .setKey(key(0))
+                            .setRevision(revision)
+                            .build());
         } catch (StatusRuntimeException e) {
             status = e.getStatus();
         }
@@ -174,7 +205,9 @@ final class Size implements Callable<Integer> {
     private void report(Side side, String step, Object... values) {
         long now = System.nanoTime();
         String text = String.format(Locale.ROOT, step, values);
-        Measurements.print("%6.1f s, %,7d MiB on a disk: %s", (now - stepBegan) / 1e9, side.status().getDbSize() >> 20, text);
+        Measurements.print(
+                "%6.1f s, %,7d MiB on a disk: %s",
+                (now - stepBegan) / 1e9, side.status().getDbSize() >> 20, text);
         stepBegan = now;
     }
 

@@ -70,7 +70,9 @@ final class Speed implements Callable<Integer> {
     @Mixin
     private final Setup setup = new Setup();
 
-    @Option(names = "--warm-up", description = "Seconds of all loads for each server before the rounds; 120 by default.")
+    @Option(
+            names = "--warm-up",
+            description = "Seconds of all loads for each server before the rounds; 120 by default.")
     private Duration warmUp = Duration.ofSeconds(120);
 
     @Option(names = "--etcd-warm-up", description = "Other seconds for etcd, which compiles nothing.")
@@ -126,8 +128,10 @@ final class Speed implements Callable<Integer> {
 
     private static void warmUp(Side side, Duration time) throws Exception {
         LongPredicate warms = Load.during(time);
-        Load.<PutResponse>run(IN_FLIGHT, number -> number < KEYS, (number, response) -> side.keys(number)
-                .put(put(key(number)), response));
+        Load.<PutResponse>run(
+                IN_FLIGHT,
+                number -> number < KEYS,
+                (number, response) -> side.keys(number).put(put(key(number)), response));
         while (warms.test(0)) {
             watchDelays(side, WARM_UP_STEP);
             loneReads(side, WARM_UP_STEP);
@@ -162,12 +166,16 @@ final class Speed implements Callable<Integer> {
 
     private static long puts(Side side, Duration time) throws Exception {
         return Load.<PutResponse>run(
-                IN_FLIGHT, Load.during(time), (number, response) -> side.keys(number).put(put(anyKey()), response));
+                IN_FLIGHT,
+                Load.during(time),
+                (number, response) -> side.keys(number).put(put(anyKey()), response));
     }
 
     private static long reads(Side side, Duration time) throws Exception {
         return Load.<RangeResponse>run(
-                IN_FLIGHT, Load.during(time), (number, response) -> side.keys(number).range(range(), response));
+                IN_FLIGHT,
+                Load.during(time),
+                (number, response) -> side.keys(number).range(range(), response));
     }
 
     private static List<Double> loneReads(Side side, Duration time) throws Exception {
@@ -186,14 +194,16 @@ final class Speed implements Callable<Integer> {
         List<Watch> watches = new ArrayList<>();
         try {
             for (int i = 0; i < Side.MEMBERS; i++) {
-                watches.add(new Watch(side.channel(i), WatchCreateRequest.newBuilder().setKey(key(i))));
+                watches.add(new Watch(
+                        side.channel(i), WatchCreateRequest.newBuilder().setKey(key(i))));
             }
             List<Double> delays = new ArrayList<>();
             for (LongPredicate continues = Load.during(time); continues.test(0); ) {
                 int watcher = delays.size() / Side.MEMBERS % Side.MEMBERS;
                 PutRequest put = put(key(watcher));
                 long start = System.nanoTime();
-                long revision = side.blocking(delays.size()).put(put).getHeader().getRevision();
+                long revision =
+                        side.blocking(delays.size()).put(put).getHeader().getRevision();
                 Watch.Arrival event = watches.get(watcher).next();
                 if (event.response().getEvents(0).getKv().getModRevision() != revision) {
                     throw new IllegalStateException(side.name + " sent another event: " + event);
@@ -209,7 +219,10 @@ final class Speed implements Callable<Integer> {
     private static PutRequest put(ByteString key) {
         byte[] value = new byte[VALUE_BYTES];
         ThreadLocalRandom.current().nextBytes(value);
-        return PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value)).build();
+        return PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(ByteString.copyFrom(value))
+                .build();
     }
 
     private static RangeRequest range() {
@@ -235,7 +248,8 @@ final class Speed implements Callable<Integer> {
         Measurements.print("%n%-38s %9s %9s %6s  %s", "", ours.side().name, etcd.side().name, "ratio", "in the rounds");
         for (Figure figure : Figure.values()) {
             List<Double> ratios = IntStream.range(0, ours.of(figure).size())
-                    .mapToObj(round -> ours.of(figure).get(round) / etcd.of(figure).get(round))
+                    .mapToObj(round ->
+                            ours.of(figure).get(round) / etcd.of(figure).get(round))
                     .toList();
             double own = percentile(ours.of(figure), 50);
             double other = percentile(etcd.of(figure), 50);
