@@ -67,7 +67,8 @@ public final class EtcdServer implements AutoCloseable {
      * @param sockets from {@code NettyTransport.newServer}, so that one thread serves the clients and the peers
      */
     @SuppressWarnings("deprecation") // Netty returns its factory with the old type
-    public synchronized int listen(ServerBootstrap sockets, InetSocketAddress address, @Nullable SslContext tls) throws IOException {
+    public synchronized int listen(ServerBootstrap sockets, InetSocketAddress address, @Nullable SslContext tls)
+            throws IOException {
         var config = sockets.config();
         Server server = NettyServerBuilder.forAddress(address)
                 .sslContext(tls)
