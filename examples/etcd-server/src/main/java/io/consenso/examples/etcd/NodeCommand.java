@@ -106,7 +106,10 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         requireFreePorts();
         shortenLogOfGrpc();
         try (Parts parts = new Parts()) {
-            Node node = parts.add(Node.start(NettyTransport.bind(network), RocksStorage.at(data, flags.storage())));
+            // Polling would take the processor from the threads that serve reads and watches.
+            NettyTransport transport = NettyTransport.bind(
+                    network.toBuilder().polling(Duration.ZERO).build());
+            Node node = parts.add(Node.start(transport, RocksStorage.at(data, flags.storage())));
             Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));
             LocalProcess.exitWithParent();
             Replica.Builder builder = node.replica(GROUP)
@@ -122,7 +125,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
             publish(replica, member);
             EtcdServer server = parts.add(new EtcdServer(replica, data, progressInterval));
             for (Url url : flags.clientUrls()) {
-                server.listen(HostPort.resolved(url.address()), url.isSecure() ? tls : null);
+                server.listen(transport.newServer(), HostPort.resolved(url.address()), url.isSecure() ? tls : null);
             }
             LOG.info("{}: serves {}, with its data in {}", flags.name, flags.clientUrls(), data);
             throw halted();

@@ -91,9 +91,7 @@ public final class EtcdServer implements AutoCloseable {
     private void tick() {
         watches.wake();
         ticksWithoutLeader = cluster.hasLeader() ? 0 : ticksWithoutLeader + 1;
-        if (ticksWithoutLeader >= TICKS_WITHOUT_LEADER_MAX) {
-            services.endStreams(EtcdError.NO_LEADER);
-        }
+        services.setLeaderLost(ticksWithoutLeader >= TICKS_WITHOUT_LEADER_MAX);
     }
 
     /** Refuses new calls, ends the streams, and gives the other calls some time. */

@@ -55,6 +55,8 @@ final class Services {
 
     private final Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
 
+    private volatile boolean isLeaderLost;
+
     Services(Etcd etcd, Cluster cluster, Watches watches) {
         this.etcd = etcd;
         this.cluster = cluster;
@@ -104,6 +106,17 @@ final class Services {
                 .toList();
     }
 
+    /**
+     * Tells whether the leader is missing for longer than an election takes. Until then, new streams are accepted:
+     * clients open them again just when the leader has died, and Kubernetes reloads a cache after each refusal.
+     */
+    void setLeaderLost(boolean isLost) {
+        isLeaderLost = isLost;
+        if (isLost) {
+            endStreams(EtcdError.NO_LEADER);
+        }
+    }
+
     /** Ends all streams, or those that need a leader. */
     void endStreams(EtcdError error) {
         streams.forEach((call, needsLeader) -> {
@@ -134,7 +147,7 @@ final class Services {
         String service = Objects.requireNonNull(method.getServiceName());
         services.computeIfAbsent(service, ServerServiceDefinition::builder).addMethod(method, (call, headers) -> {
             boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
-            if (needsLeader && !cluster.hasLeader()) {
+            if (needsLeader && (isLeaderLost || method.getType().clientSendsOneMessage()) && !cluster.hasLeader()) {
                 call.close(EtcdError.NO_LEADER.status(), new Metadata());
                 return new ServerCall.Listener<Q>() {};
             }

@@ -7,6 +7,7 @@ import io.consenso.examples.etcd.store.EtcdError;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
@@ -20,11 +21,16 @@ final class UnaryCall<Q, R extends Message> extends Call<Q, R> implements LongCo
     /** Small responses do not count, so that a large one cannot make them fail. */
     private static final int FREE_BYTES = 64 << 10;
 
+    /** The open calls divide this, or a client could fill the memory with small responses that it never reads. */
+    private static final long FREE_BYTES_OF_ALL = Runtime.getRuntime().maxMemory() / 16;
+
+    private static final AtomicInteger OPEN = new AtomicInteger();
+
     private final Handler<Q> handler;
     private final Cluster cluster;
     private final AtomicLong bytesLeft;
     private boolean hasRequest;
-    private long bytes = -FREE_BYTES;
+    private long bytes = -Math.min(FREE_BYTES, FREE_BYTES_OF_ALL / OPEN.incrementAndGet());
     private boolean isGone;
 
     UnaryCall(ServerCall<Q, R> call, Handler<Q> handler, Cluster cluster, AtomicLong bytesLeft) {
@@ -74,6 +80,7 @@ final class UnaryCall<Q, R extends Message> extends Call<Q, R> implements LongCo
     @Override
     synchronized void onGone() {
         isGone = true;
+        OPEN.decrementAndGet();
         bytesLeft.addAndGet(Math.max(0, bytes));
     }
 }

@@ -89,6 +89,8 @@ public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, 
 
     @Override
     protected Message apply(Message request, Tables tables, CommandContext<Message, Long> context) {
+        // The server has checked it, unless it comes from a remote client of Consenso.
+        Requests.requireValid(request);
         Revision command = new Revision(tables);
         Message response = answer(request, command, context);
         Head before = command.head;
@@ -126,7 +128,8 @@ public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, 
     }
 
     private static void scheduleChore(CommandContext<Message, Long> context) {
-        context.schedule("chore", context.timeMillis() + 1, Chore.getDefaultInstance());
+        // It is due at once: the log time stands still after the clocks have gone back, and watchers wait for it.
+        context.schedule("chore", context.timeMillis(), Chore.getDefaultInstance());
     }
 
     /**
@@ -141,5 +144,6 @@ public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, 
                 Layout.HEAD,
                 Layout.ONLY,
                 head.toBuilder().setRevision(revision).setCompacted(revision).build());
+        effects().schedule("chore", timeMillis, SCHEMA.commands().encode(Chore.getDefaultInstance()));
     }
 }

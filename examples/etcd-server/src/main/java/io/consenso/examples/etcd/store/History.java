@@ -37,10 +37,11 @@ public final class History {
 
         /** Returns the event with the previous value, if the key had one. */
         public Event eventWithPrevious() {
-            Row row = new Row(event.getKv().getKey(), previous);
-            return previous.getNumber() == 0
-                    ? event
-                    : event.toBuilder().setPrevKv(row.with(keys.value(row))).build();
+            return keys.before(new Row(event.getKv().getKey(), previous), place.revision())
+                    .map(row -> event.toBuilder()
+                            .setPrevKv(row.with(keys.value(row)))
+                            .build())
+                    .orElse(event);
         }
     }
 

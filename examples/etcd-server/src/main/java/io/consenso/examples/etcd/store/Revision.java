@@ -84,7 +84,7 @@ final class Revision extends Keyspace {
         Stream<Row> rows = scan(new KeyRange(request.getKey(), request.getRangeEnd()), revision());
         long deleted = delete(
                 rows,
-                Deletion.newBuilder().setRangeEnd(request.getRangeEnd()),
+                Deletion.newBuilder().setKey(request.getKey()).setRangeEnd(request.getRangeEnd()),
                 request.getPrevKv() ? row -> response.addPrevKvs(load(row)) : row -> {});
         return response.setHeader(header()).setDeleted(deleted).build();
     }
@@ -102,7 +102,8 @@ final class Revision extends Keyspace {
             each.accept(row);
             if (trySpend(row.key().size())) {
                 now.add(row);
-            } else if (rest.getKey().isEmpty()) {
+            } else if (count > 0 && count == now.size()) {
+                // Only one delete of a command comes here. A stored key can be far longer than its request.
                 rest.setKey(row.key());
             }
         }
@@ -110,7 +111,7 @@ final class Revision extends Keyspace {
             Deletion deletion =
                     rest.setRevision(head.getRevision() + 1).setStep(steps++).build();
             now.forEach(row -> markDeleted(row, deletion));
-            if (!deletion.getKey().isEmpty()) {
+            if (count > now.size()) {
                 deletions.add(deletion);
                 writes.put(Layout.DELETIONS, placeOf(deletion), deletion);
             }

@@ -9,10 +9,12 @@ import io.consenso.examples.etcd.store.NewerFields;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The watchers of one call of {@code Watch}. Its public methods are thread-safe; the rounds do all else. */
@@ -49,6 +51,9 @@ public final class WatchStream {
      * could get a write that was answered before.
      */
     private int olderRequests;
+
+    /** As in etcd, also a compacted watcher keeps its id until the client cancels it. */
+    private final Set<Long> ids = new HashSet<>();
 
     private volatile boolean isProgressDue;
     private long progressRequests;
@@ -129,7 +134,8 @@ public final class WatchStream {
         } else if (request.hasProgressRequest()) {
             progressRequests++;
         } else if (request.hasCancelRequest()
-                && watchers.remove(request.getCancelRequest().getWatchId()) != null) {
+                && ids.remove(request.getCancelRequest().getWatchId())) {
+            watchers.remove(request.getCancelRequest().getWatchId());
             output.send(Watcher.response(request.getCancelRequest().getWatchId(), history.revision())
                     .setCanceled(true));
         }
@@ -148,8 +154,9 @@ public final class WatchStream {
         if (id == 0) {
             do {
                 id = nextId++;
-            } while (watchers.containsKey(id));
+            } while (ids.contains(id));
         }
+        ids.add(id);
         // etcd watches the smallest key in place of an empty one.
         WatchCreateRequest watched = request.getKey().isEmpty()
                 ? request.toBuilder().setKey(ByteString.copyFrom(new byte[1])).build()
@@ -161,10 +168,10 @@ public final class WatchStream {
     private Optional<String> refusal(WatchCreateRequest request, long id) {
         if (new KeyRange(request.getKey(), request.getRangeEnd()).isEmpty()) {
             return Optional.of("mvcc: watcher range is empty");
-        } else if (id != 0 && watchers.containsKey(id)) {
+        } else if (id != 0 && ids.contains(id)) {
             return Optional.of("mvcc: duplicate watch ID provided on the WatchStream");
         }
-        return watchers.size() < WATCHERS_MAX ? Optional.empty() : Optional.of("too many watchers on this stream");
+        return ids.size() < WATCHERS_MAX ? Optional.empty() : Optional.of("too many watchers on this stream");
     }
 
     /** The response speaks for all watchers, so it waits until each is current. */
