@@ -137,10 +137,12 @@ class OperationTest {
     }
 
     private void start(String names, String flags) throws Exception {
-        for (char name : names.toCharArray()) {
+        for (int i = 0; i < names.length(); i++) {
+            char name = names.charAt(i);
             launch(name, flags);
         }
-        for (char name : names.toCharArray()) {
+        for (int i = 0; i < names.length(); i++) {
+            char name = names.charAt(i);
             if (!flags.contains("--remove-members=" + name)) {
                 Programs.awaitOutput(member(name), ": serves");
             }

@@ -73,7 +73,7 @@ final class Speed implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             description = "Seconds of all loads for each server before the rounds; 120 by default.")
-    private Duration warmUp = Duration.ofSeconds(120);
+    private Duration warmUp = Duration.ofMinutes(2);
 
     @Option(names = "--etcd-warm-up", description = "Other seconds for etcd, which compiles nothing.")
     private Optional<Duration> etcdWarmUp = Optional.empty();

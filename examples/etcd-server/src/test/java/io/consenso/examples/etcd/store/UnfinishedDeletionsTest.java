@@ -92,7 +92,7 @@ class UnfinishedDeletionsTest {
         }
 
         void deleteMany(boolean byLease) {
-            long lease = 1 + random.nextInt(2);
+            long lease = 1L + random.nextInt(2);
             if (!model.leases.contains(lease)) {
                 apply(grant(lease));
             }
@@ -126,7 +126,7 @@ class UnfinishedDeletionsTest {
 
         private String act() throws IOException {
             int kind = random.nextInt(40);
-            long lease = 1 + random.nextInt(2);
+            long lease = 1L + random.nextInt(2);
             if (kind < 15) {
                 apply(transaction(List.of(somePut())));
                 return "put";
@@ -198,7 +198,7 @@ class UnfinishedDeletionsTest {
                             .as("the keys at %d", at)
                             .isEqualTo(model.keys(FIRST_OF_FEW, at));
                 }
-                long lease = 1 + random.nextInt(2);
+                long lease = 1L + random.nextInt(2);
                 var request = LeaseTimeToLiveRequest.newBuilder()
                         .setID(lease)
                         .setKeys(true)
