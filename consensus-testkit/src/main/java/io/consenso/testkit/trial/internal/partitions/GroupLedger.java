@@ -10,6 +10,7 @@ import io.consenso.Status;
 import io.consenso.runtime.Replica;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -21,6 +22,10 @@ import java.util.stream.Stream;
 final class GroupLedger {
     private final SortedMap<PeerId, Copy> copies = new TreeMap<>();
     private final Set<PeerId> haveLostData = new TreeSet<>();
+
+    /** The last entry of each backup that was restored. A history that ends there has committed nothing, and may not be stored. */
+    private final Map<PeerId, Long> backups = new TreeMap<>();
+
     private final List<GroupIdentity> identities = new ArrayList<>();
     private Optional<Membership> committed = Optional.empty();
 
@@ -34,8 +39,12 @@ final class GroupLedger {
         if (copy.standing().phase() == Standing.Phase.MEMBER && copy.members().isVoter(peer)) {
             haveLostData.remove(peer);
         }
+        if (copy.standing().phase() == Standing.Phase.RESTORED) {
+            backups.put(peer, status.snapshotIndex());
+        }
         boolean isCommitted = copy.standing().phase() == Standing.Phase.MEMBER
-                && status.commitIndex() >= Math.max(1, copy.members().index());
+                && status.commitIndex() > backups.getOrDefault(peer, 0L)
+                && status.commitIndex() >= copy.members().index();
         copy.identity().filter(known -> isCommitted && known.groupId() != 0).ifPresent(known -> commit(known, copy));
     }
 
@@ -51,6 +60,7 @@ final class GroupLedger {
 
     /** The copy was deleted, or lost with its disk. */
     void forget(PeerId peer) {
+        backups.remove(peer);
         Copy gone = copies.remove(peer);
         if (gone != null && gone.standing().phase() != Standing.Phase.EMPTY) {
             haveLostData.add(peer);
@@ -60,6 +70,7 @@ final class GroupLedger {
     /** An operator has deleted all copies. */
     void clear() {
         copies.clear();
+        backups.clear();
         haveLostData.clear();
         committed = Optional.empty();
     }
