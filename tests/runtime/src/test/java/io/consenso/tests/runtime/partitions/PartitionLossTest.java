@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.Standing;
 import io.consenso.partitions.Placement;
+import io.consenso.testkit.simulation.FrameFilter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +84,32 @@ class PartitionLossTest extends PartitionedTest {
         cluster.crash(PartitionedCluster.number(leader));
         cluster.run(15_000);
         assertThat(holders(cluster.awaitPlacement(any -> true)).get(0)).doesNotContain(leader);
+    }
+
+    @Test
+    void anIdlePartitionSleepsOnWhileOnlyTheAutopilotOfItsLeaderIsSilent() {
+        prepare(1);
+        cluster.options.sleepAfter(Duration.ofSeconds(1));
+        PeerId leader = cluster.found(1, 2, 3).partitions().get(0).leader().orElseThrow();
+        cluster.run(3_000);
+        long asleep = framesOfPartition();
+        cluster.run(5_000);
+        assertThat(framesOfPartition()).isEqualTo(asleep);
+
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) -> from.equals(leader) && group.contains("autopilot")
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+        cluster.run(8_000);
+        long woken = framesOfPartition();
+        assertThat(woken).isGreaterThan(asleep);
+        cluster.run(10_000);
+        assertThat(framesOfPartition()).isEqualTo(woken);
+    }
+
+    private long framesOfPartition() {
+        return cluster.simulation.network().sent(cluster.group(0));
     }
 
     @Test
