@@ -33,10 +33,10 @@ VARIABLES
   away,      \* the silent nodes
   copy,      \* on each node: None, Empty, or the index of the last members that it has
   duty,      \* in each agent: the row that it has got
-  list,      \* in each autopilot: the wanted members, or {}
+  list,      \* in each autopilot: the duty whose wanted members it follows
   closing,   \* in each agent: the index in the answer for which it closes its replica, 0 without an answer, or None
   row,       \* in the directory
-  said,      \* in the leader of the directory: "silent", "nothing" or "replica" for each node
+  said,      \* in the leader of the directory: "silent", "nothing", "empty" or "data" for each node
   target,    \* the plan
   late,      \* the late reports and replies
   budget,    \* the plans and faults that are left
@@ -52,13 +52,13 @@ Init ==
   /\ decided = {} /\ lost = {} /\ deleted = {} /\ away = {} /\ late = {}
   /\ copy = [n \in Nodes |-> IF n \in Founders THEN 1 ELSE None]
   /\ duty = [n \in Nodes |-> IF n \in Founders THEN [index |-> 1, wanted |-> Founders] ELSE NoDuty]
-  /\ list = [n \in Nodes |-> duty[n].wanted]
+  /\ list = duty
   /\ closing = [n \in Nodes |-> None]
-  /\ row = [index |-> 1, wanted |-> Founders, dropped |-> {}, isConfirmed |-> TRUE]
-  /\ said = [n \in Nodes |-> IF n \in Founders THEN "replica" ELSE "nothing"]
+  /\ row = [index |-> 1, wanted |-> Founders, isConfirmed |-> TRUE]
+  /\ said = [n \in Nodes |-> IF n \in Founders THEN "data" ELSE "nothing"]
   /\ target = Founders
   /\ budget = [plans |-> Plans, faults |-> Faults]
-  /\ past = [removed |-> {}, kept |-> {}, losses |-> 0]
+  /\ past = [removed |-> {}, losses |-> 0]
 
 Last == Len(log)
 Voters == log[Last].voters
@@ -90,7 +90,10 @@ Engine ==
 
 (* The autopilot of the leader: Steering. It may take any of the possible steps. *)
 
-AllAgree(wanted) == \A n \in Answering \cap (MembersAt(Last) \cup wanted) : list[n] = wanted
+AllAgree(wanted) == \A n \in Answering \cap (MembersAt(Last) \cup wanted) : list[n].wanted = wanted
+
+(* DutyMembers.approves *)
+IsApproved(given) == Last <= given.index
 
 Leaving(wanted) ==
   LET failed == Voters \ (wanted \cup InSync)
@@ -104,12 +107,13 @@ Leaving(wanted) ==
 
 Autopilot ==
   /\ decided = {}
-  /\ \E wanted \in {list[leader] : leader \in Voters \cap InSync} \ {{}} :
-       /\ AllAgree(wanted)
+  /\ \E given \in {list[leader] : leader \in Voters \cap InSync} \ {NoDuty} :
+       /\ AllAgree(given.wanted)
        /\ IF Joining # {}
-          THEN ~(Joining \subseteq (wanted \cap Answering) \ (lost \cup deleted)) /\ Commit(Voters, {})
-          ELSE \/ \E n \in (wanted \cap Answering) \ Voters : Commit(Voters, {n})
-               \/ \E n \in Leaving(wanted) : Decide(Voters \ {n})
+          THEN ~(Joining \subseteq (given.wanted \cap Answering) \ (lost \cup deleted)) /\ Commit(Voters, {})
+          ELSE /\ IsApproved(given)
+               /\ \/ \E n \in (given.wanted \cap Answering) \ Voters : Commit(Voters, {n})
+                  \/ \E n \in Leaving(given.wanted) : Decide(Voters \ {n})
 
 Partition ==
   /\ IsMajority(InSync, Voters)
@@ -125,12 +129,16 @@ Silent == {n \in Nodes : said[n] = "silent"}
 
 (* Corrections.follow, for a leader that reports the members with this index. *)
 IsOld(i) == i < row.index
-IsExplained(voters) == row.isConfirmed /\ voters \subseteq Holders \cup row.wanted \cup row.dropped
+AddsOnlyWanted(voters) == voters \subseteq Holders \cup row.wanted
+LacksData(n) == said[n] \in {"nothing", "empty"}
+RemovesNoMore(voters) == voters \subseteq row.wanted
+KeepsWanted(voters) == \A n \in (Holders \cap row.wanted) \ voters : LacksData(n) /\ RemovesNoMore(voters)
+IsExplained(voters) == row.isConfirmed /\ AddsOnlyWanted(voters) /\ KeepsWanted(voters)
 
 Correct(i) ==
   /\ ~IsOld(i)
   /\ row' = IF IsExplained(log[i].voters) THEN [row EXCEPT !.index = i]
-            ELSE [index |-> i, wanted |-> log[i].voters, dropped |-> {}, isConfirmed |-> TRUE]
+            ELSE [index |-> i, wanted |-> log[i].voters, isConfirmed |-> TRUE]
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
 (* Steps. *)
@@ -142,25 +150,23 @@ Grow ==
   \E n \in target \ row.wanted :
     /\ MayBegin /\ MayJoin(n)
     /\ row' = [row EXCEPT !.wanted = @ \cup {n}]
-    /\ past' = [past EXCEPT !.kept = IF n \in Holders /\ Surplus \cap Silent # {} THEN @ \cup {n} ELSE @]
 
 Shrink ==
   \E n \in IF Surplus \ Holders # {} THEN Surplus \ Holders
            ELSE IF ~(MayBegin /\ IsAdded) THEN {}
            ELSE IF Surplus \cap Silent # {} THEN Surplus \cap Silent ELSE Surplus :
-    /\ row' = [row EXCEPT !.wanted = @ \ {n}, !.dropped = @ \cup {n}]
-    /\ UNCHANGED past
+    row' = [row EXCEPT !.wanted = @ \ {n}]
 
 Step ==
   /\ row.isConfirmed
-  /\ \E n \in Nodes : said[n] = "replica"
+  /\ \E n \in Nodes : said[n] \in {"empty", "data"}
   /\ IF Cardinality(row.wanted) > Copies THEN Shrink ELSE Grow
-  /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget>>
+  /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
 -----------------------------------------------------------------------------
 (* The nodes. *)
 
-Holding(n) == IF copy[n] = None THEN "nothing" ELSE "replica"
+Holding(n) == IF copy[n] = None THEN "nothing" ELSE IF copy[n] = Empty THEN "empty" ELSE "data"
 
 (* Overview.assignments *)
 DutyOf(n) ==
@@ -175,7 +181,7 @@ Visit(nodes, DutyFor(_)) ==
   /\ duty' = [n \in Nodes |-> IF n \in nodes THEN DutyFor(n) ELSE duty[n]]
   /\ copy' = [n \in Nodes |-> IF n \in nodes /\ n \in duty'[n].wanted /\ copy[n] = None THEN Empty ELSE copy[n]]
   /\ list' = [n \in Nodes |-> IF n \in nodes /\ copy'[n] # None /\ duty'[n] # NoDuty /\ ~IsOutdated(n, duty'[n])
-                              THEN duty'[n].wanted ELSE list[n]]
+                              THEN duty'[n] ELSE list[n]]
   /\ UNCHANGED <<group, away, closing, row, target, budget, past>>
 
 (* An agent takes no duty while it closes a replica. *)
@@ -219,7 +225,7 @@ BeginToClose(n) ==
 CloseAndDelete(n) ==
   /\ closing[n] # None
   /\ closing' = [closing EXCEPT ![n] = None]
-  /\ list' = [list EXCEPT ![n] = {}]
+  /\ list' = [list EXCEPT ![n] = NoDuty]
   /\ IF MayStillDelete(n)
      THEN /\ copy' = [copy EXCEPT ![n] = None]
           /\ duty' = [duty EXCEPT ![n] = NoDuty]
@@ -247,7 +253,7 @@ Return(n) == away' = away \ {n} /\ UNCHANGED <<group, copy, agents, directory, l
 
 EndProcess(n) ==
   /\ duty' = [duty EXCEPT ![n] = NoDuty]
-  /\ list' = [list EXCEPT ![n] = {}]
+  /\ list' = [list EXCEPT ![n] = NoDuty]
   /\ closing' = [closing EXCEPT ![n] = None]
   /\ late' = {message \in late : message.isReport \/ n \notin DOMAIN message.content}
   /\ UNCHANGED <<log, decided, deleted, away, directory>>
@@ -267,7 +273,7 @@ EndController ==
   /\ UNCHANGED <<group, away, copy, agents, target, past>>
 
 (* Round.isConfirmed: the restored directory has another history. *)
-Restored(i) == [index |-> i, wanted |-> MembersAt(i), dropped |-> {}, isConfirmed |-> FALSE]
+Restored(i) == [index |-> i, wanted |-> MembersAt(i), isConfirmed |-> FALSE]
 MayRestore == TRUE
 
 Delay(nodes) ==
@@ -305,11 +311,9 @@ DataOnMajority == IsMajority({n \in Nodes : copy[n] = Last} \cup lost, Voters)
 
 VoterKeepsData == deleted \cap (Voters \cup decided) = {}
 
-(* These two make an exception for a leaving holder that Grow keeps because another node is silent. Its removal may be
-   under way. *)
-AddsFirst == Cardinality(Voters \cup past.kept) >= Copies - past.losses
+AddsFirst == Cardinality(Voters) >= Copies - past.losses
 
-ReturnsClean == Joining \cap past.removed \subseteq past.kept
+ReturnsClean == Joining \cap past.removed = {}
 
 HasArrived == Voters = target /\ Joining = {} /\ decided = {} /\ target \subseteq InSync /\ Answering = target
 

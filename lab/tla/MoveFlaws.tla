@@ -18,12 +18,10 @@ NoTickets(message, nodes) == ~message.isReport /\ DOMAIN message.content \cap no
 
 NoSequence(message, nodes) == message.isReport /\ DOMAIN message.content \cap nodes # {}
 
-TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i), dropped |-> {}, isConfirmed |-> TRUE]
+TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i), isConfirmed |-> TRUE]
 
 ExplainsAll(voters) == row.isConfirmed
 
-IgnoresDropped(voters) == row.isConfirmed /\ voters \subseteq Holders \cup row.wanted
-
 (* No flaw, but a bound: no autopilot has anything to do. *)
-IsAtRest == decided = {} /\ Joining = {} /\ \A n \in Voters : list[n] = Voters
+IsAtRest == decided = {} /\ Joining = {} /\ \A n \in Voters : list[n].wanted = Voters
 =============================================================================

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -60,24 +61,27 @@ final class Actions {
      *
      * @param steps at least one; the first is shown
      * @param status that on which the steps are based
+     * @param isApproved whether a change of the members may begin; see {@link ApprovedMembers}
      */
-    void take(List<Step> steps, Status status, long nowNanos) {
+    void take(List<Step> steps, Status status, boolean isApproved, long nowNanos) {
         attempts.keySet().retainAll(steps);
         long index = status.membership().index();
+        // Ending a change needs no approval, because it keeps the voters.
+        Predicate<Step> isHeldBack = step -> !isApproved
+                && step instanceof Step.Change
+                && status.membership().change().isEmpty();
         // The future of an addition lasts until the member has caught up, but the members show that it has begun.
         boolean isBusy = last.filter(attempt -> !attempt.failure().isDone() && attempt.index() == index)
                 .isPresent();
         steps.stream()
+                .filter(isHeldBack.negate())
                 .filter(step -> !isBusy && isOwn(step, status) && waitedNanos(step, nowNanos) >= options.freshNanos())
                 .min(Comparator.comparingLong(step -> -waitedNanos(step, nowNanos)))
                 .ifPresent(step -> attempt(step, index, nowNanos));
-        Optional<String> failure = failureOf(steps.get(0));
-        advise(
-                steps.get(0)
-                        .advice()
-                        .map(text -> failure.map(why -> text + ", but that fails: " + why)
-                                .orElse(text)),
-                nowNanos);
+        String remark = isHeldBack.test(steps.get(0))
+                ? ", once the source of the wanted members has seen the last change"
+                : failureOf(steps.get(0)).map(why -> ", but that fails: " + why).orElse("");
+        advise(steps.get(0).advice().map(text -> text + remark), nowNanos);
     }
 
     /**

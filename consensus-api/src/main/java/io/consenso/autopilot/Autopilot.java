@@ -55,6 +55,7 @@ public final class Autopilot implements AutoCloseable {
     private final String name;
     private final Host host;
     private final AutopilotOptions options;
+    private final WantedMembers source;
     private final WantedReader reader;
     private final Survey survey;
     private final Actions actions;
@@ -87,6 +88,7 @@ public final class Autopilot implements AutoCloseable {
         rounds = new Rounds(name, host, lane, options, new Work());
         watch = NodeChannel.acquire(node, options);
         watched = new NodeWatch.Watched(replica.group(), this::look, rounds::onNews);
+        source = wanted;
         reader = watch.sources().acquire(name, wanted);
         survey = new Survey(
                 node,
@@ -342,7 +344,10 @@ public final class Autopilot implements AutoCloseable {
                 steps = now.own().phase() == Standing.Phase.MEMBER
                         ? new Steering(now, status.leader(), options.settleNanos()).next()
                         : List.of(new Entering(now).next());
-                actions.take(steps, status, observedAtNanos);
+                boolean isApproved = !(source instanceof ApprovedMembers approving)
+                        || approving.approves(
+                                now.wanted().members().keySet(), now.members().index());
+                actions.take(steps, status, isApproved, observedAtNanos);
                 actions.wakeIf(status.leader().filter(now::isGone).isPresent());
             }
             replica.setAwaitsFounding(isLive && new Entering(now).awaitsFounding());

@@ -42,6 +42,20 @@ final class PartitionMutantTest extends MutantTest {
                         "&& !survey.of(row.getPartition()).containsKey(node)",
                         ""),
                 mutant(
+                                "list-outlasts-a-change",
+                                "A change begins only after the directory has seen the last one.",
+                                "DutyMembers",
+                                "membersIndex <= now.membersIndex() &&",
+                                "")
+                        .foundBy("LateChangeTest#theCopyIsDeletedAndReturnsBeforeItsSilentSuccessorLeaves"),
+                mutant(
+                                "removed-copy-stays-wanted",
+                                "A row does not want a copy that the partition has removed.",
+                                "Corrections",
+                                "&& !voters.contains(node))",
+                                "&& false)")
+                        .foundBy("LateChangeTest#theCopyIsDeletedAndReturnsIfItsSuccessorWasOnlyCutOff"),
+                mutant(
                         "new-clients-need-the-directory",
                         "Without the directory, partitions serve, restart and are found.",
                         "Lookups",

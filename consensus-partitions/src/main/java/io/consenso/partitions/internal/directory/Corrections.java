@@ -8,7 +8,6 @@ import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.Members;
 import io.consenso.partitions.proto.Row;
 import java.util.List;
-import java.util.Set;
 
 /** Brings a row in line with what its partition has committed. The partition is always right. */
 final class Corrections {
@@ -51,11 +50,20 @@ final class Corrections {
         } else if (members.getIndex() < row.getMembersIndex()) {
             return row;
         }
-        Set<String> expected = Table.named(row);
-        expected.addAll(row.getDroppedList());
-        boolean isExplained =
-                round.isConfirmed(row) && !row.getRestoring() && expected.containsAll(members.getVotersList());
+        boolean isExplained = round.isConfirmed(row) && !row.getRestoring() && explains(row, members.getVotersList());
         return isExplained ? copy(row, leader).build() : reset(row, leader).build();
+    }
+
+    /**
+     * Rules 1 and 4: an earlier list may have made the change. If a wanted holder has left, this list goes on only to fill
+     * an empty node, and only if it removes no further voter.
+     */
+    private boolean explains(Row row, List<String> voters) {
+        return Table.named(row).containsAll(voters)
+                && row.getHoldersList().stream()
+                        .filter(node -> row.getWantedList().contains(node) && !voters.contains(node))
+                        .allMatch(node -> survey.lacksData(row.getPartition(), node)
+                                && row.getWantedList().containsAll(voters));
     }
 
     /** Returns whether the group of this leader takes the place of the one in the row. */
@@ -86,7 +94,7 @@ final class Corrections {
     private Row adopt(Row row, Holding leader) {
         if (!isFounded
                 && round.isConfirmed(row)
-                && Table.named(row).containsAll(leader.getMembers().getVotersList())) {
+                && explains(row, leader.getMembers().getVotersList())) {
             return copy(row, leader).build();
         }
         Row.Builder next = reset(row, leader);
@@ -112,7 +120,6 @@ final class Corrections {
     private Row.Builder begin(Row.Builder row, List<String> wanted) {
         return row.clearWanted()
                 .addAllWanted(wanted)
-                .clearDropped()
                 .clearRestoring()
                 .setConfirmedIn(round.identity().getHistoryId());
     }

@@ -15,14 +15,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Takes each row one step towards the plan. A step adds one node to the list of its autopilots, or takes one away. */
 final class Steps {
     /** How many copies a node may receive at a time, and how many it may send. */
     private static final int MOVES_MAX = 8;
-
-    private static final int DROPPED_MAX = 4;
 
     private final Round round;
     private final Survey survey;
@@ -174,11 +171,6 @@ final class Steps {
                 .clearWanted()
                 .addAllWanted(row.getWantedList().stream()
                         .filter(node -> !node.equals(leaving))
-                        .toList())
-                .clearDropped()
-                .addAllDropped(Stream.concat(Stream.of(leaving), row.getDroppedList().stream())
-                        .distinct()
-                        .limit(DROPPED_MAX)
                         .toList())
                 .build();
     }

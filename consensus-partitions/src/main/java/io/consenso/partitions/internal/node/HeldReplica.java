@@ -21,7 +21,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -35,7 +34,7 @@ final class HeldReplica {
     private final Autopilot autopilot;
     private final MoveWatch move;
     private final Set<String> consumers = new HashSet<>();
-    private volatile Map<PeerId, String> wanted = Map.of();
+    private final DutyMembers wanted = new DutyMembers();
     private volatile boolean serves;
     private volatile boolean isReadable;
     private volatile boolean isStalled;
@@ -56,17 +55,7 @@ final class HeldReplica {
         move = new MoveWatch(settings);
         restriction.accept(client -> serves && isAllowed.test(client));
         autopilot = Autopilot.start(
-                replica.stateMachine(machine),
-                this::readWanted,
-                settings.autopilots().withMayFound(mayFound));
-    }
-
-    private Map<PeerId, String> readWanted() throws IOException {
-        Map<PeerId, String> now = wanted;
-        if (now.isEmpty()) {
-            throw new IOException("the directory of the partitions has not named them yet");
-        }
-        return now;
+                replica.stateMachine(machine), wanted, settings.autopilots().withMayFound(mayFound));
     }
 
     Replica replica() {
@@ -142,12 +131,7 @@ final class HeldReplica {
         if (isOutdated || isForeignTo(duty)) {
             return false;
         }
-        Map<PeerId, String> next = new TreeMap<>();
-        duty.getWantedList().forEach(node -> next.put(PeerId.of(node), addresses.getOrDefault(node, "")));
-        if (!next.equals(wanted)) {
-            // The autopilot compares the same immutable map fastest.
-            wanted = Map.copyOf(next);
-        }
+        wanted.follow(duty, addresses);
         return true;
     }
 

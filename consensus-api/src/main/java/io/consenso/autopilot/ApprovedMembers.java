@@ -1,0 +1,17 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.Internal;
+import io.consenso.PeerId;
+import java.util.Set;
+
+/**
+ * A source that derives its list from the members, as the directory of the partitions does. A change that an earlier list
+ * has begun may end later, so the source must see the result before the autopilot begins the next one.
+ */
+@Internal
+public interface ApprovedMembers extends WantedMembers {
+    /** Returns whether this is the present list, and the source has seen the members with this index. Must not block. */
+    boolean approves(Set<PeerId> wanted, long membersIndex);
+}

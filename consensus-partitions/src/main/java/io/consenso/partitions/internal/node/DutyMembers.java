@@ -1,0 +1,41 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.node;
+
+import io.consenso.PeerId;
+import io.consenso.autopilot.ApprovedMembers;
+import io.consenso.partitions.proto.Duty;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The list of the last duty, for the autopilot of one replica. The lane of the agent changes it; any thread reads. */
+final class DutyMembers implements ApprovedMembers {
+    private volatile Given given = new Given(Map.of(), 0);
+
+    private record Given(Map<PeerId, String> wanted, long membersIndex) {}
+
+    void follow(Duty duty, Map<String, String> addresses) {
+        Map<PeerId, String> next = new TreeMap<>();
+        duty.getWantedList().forEach(node -> next.put(PeerId.of(node), addresses.getOrDefault(node, "")));
+        // The autopilot compares the same immutable map fastest.
+        given = new Given(next.equals(given.wanted()) ? given.wanted() : Map.copyOf(next), duty.getMembersIndex());
+    }
+
+    @Override
+    public Map<PeerId, String> read() throws IOException {
+        Map<PeerId, String> now = given.wanted();
+        if (now.isEmpty()) {
+            throw new IOException("the directory of the partitions has not named them yet");
+        }
+        return now;
+    }
+
+    /** Rules 1 and 4: with other members, the same list could remove a copy first, or add one that was just removed. */
+    @Override
+    public boolean approves(Set<PeerId> wanted, long membersIndex) {
+        Given now = given;
+        return membersIndex <= now.membersIndex() && wanted.equals(now.wanted().keySet());
+    }
+}
