@@ -163,6 +163,12 @@ public abstract sealed class ConsensusException extends RuntimeException {
         private static final Pattern PREFIX = Pattern.compile("\\[code=(" + CODE.pattern() + ")] ");
 
         /**
+         * Release 0.3 has this message without a code. A command may catch it and put it into its reply or its state, so
+         * a prefix would make replicas and replays differ.
+         */
+        private static final Pattern WRITES_TOO_LARGE = Pattern.compile("a command can write at most \\d+ bytes");
+
+        /**
          * The JVM throws these exceptions itself, and omits their messages in compiled code
          * (OmitStackTraceInFastThrow).
          */
@@ -202,8 +208,12 @@ public abstract sealed class ConsensusException extends RuntimeException {
          * a message without a code with text from a caller.
          */
         public Optional<String> code() {
-            Matcher prefix = PREFIX.matcher(String.valueOf(getMessage()));
-            return prefix.lookingAt() ? Optional.of(prefix.group(1)) : Optional.empty();
+            String message = String.valueOf(getMessage());
+            Matcher prefix = PREFIX.matcher(message);
+            if (prefix.lookingAt()) {
+                return Optional.of(prefix.group(1));
+            }
+            return WRITES_TOO_LARGE.matcher(message).matches() ? Optional.of("WRITES_TOO_LARGE") : Optional.empty();
         }
 
         /** Returns the message without the code. */

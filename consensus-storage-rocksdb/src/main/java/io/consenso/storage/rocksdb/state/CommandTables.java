@@ -115,6 +115,7 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     private void requireRoom(long bytes) {
         if (batch.unsavedBytes() + bytes > COMMAND_BYTES_MAX) {
+            // Rejected.code() knows this text, which must not change.
             throw new ConsensusException.Rejected("a command can write at most " + COMMAND_BYTES_MAX + " bytes");
         }
     }

@@ -100,7 +100,11 @@ class RocksStateMachineTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> machine.run(changes.andThen(
                         tables -> tables.put(B, Bytes.EMPTY, Bytes.wrap(new byte[Tables.COMMAND_BYTES_MAX])))))
-                .hasMessageContaining("can write at most");
+                // A command may catch the rejection and store its message, so all builds need the same.
+                .hasMessage("a command can write at most 33554432 bytes")
+                .isInstanceOfSatisfying(
+                        ConsensusException.Rejected.class,
+                        rejected -> assertThat(rejected.code()).contains("WRITES_TOO_LARGE"));
         assertThatThrownBy(() -> machine.run(
                         changes.andThen(tables -> tables.put(Table.of("c", Codec.UTF8, Codec.UTF8), "", ""))))
                 .hasMessageContaining("not passed to the constructor");

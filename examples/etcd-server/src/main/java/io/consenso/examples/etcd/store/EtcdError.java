@@ -60,8 +60,8 @@ public enum EtcdError {
     public static Optional<EtcdError> of(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof ConsensusException.Rejected rejected) {
-            // The library has no code for this. A small transaction can reach it, with puts that keep large values.
-            if (String.valueOf(rejected.getMessage()).startsWith("a command can write at most")) {
+            // A small transaction can reach this limit, with puts that keep large values.
+            if (rejected.code().equals(Optional.of("WRITES_TOO_LARGE"))) {
                 return Optional.of(REQUEST_TOO_LARGE);
             }
             return Arrays.stream(values())
