@@ -20,7 +20,7 @@ import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchProgressRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Channel;
+import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,7 @@ final class Comparison implements AutoCloseable {
     private long latestStart;
     private boolean hasWatcherOfThePast;
 
-    Comparison(Channel ours, Channel etcd, RandomGenerator random) {
+    Comparison(NettyChannelBuilder ours, NettyChannelBuilder etcd, RandomGenerator random) {
         this.ours = new Connection(ours);
         this.etcd = new Connection(etcd);
         draw = new RandomRequests(random, exceptions);
@@ -224,8 +224,13 @@ final class Comparison implements AutoCloseable {
         coverage.count(Coverage.Situation.PERIODIC_PROGRESS);
     }
 
-    /** Lets a lease with two keys end by itself. */
+    /** Lets a lease with two keys end by itself, while they are watched. */
     void compareExpiry(long id) {
+        send(WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setRangeEnd(RandomRequests.OPEN)
+                        .setPrevKv(true))
+                .build());
         send(LeaseGrantRequest.newBuilder().setID(id).setTTL(5).build());
         send(RandomRequests.transactionOf(Stream.of("b", "a")
                 .map(key -> PutRequest.newBuilder()
@@ -293,5 +298,7 @@ final class Comparison implements AutoCloseable {
     @Override
     public void close() {
         etcdThread.shutdownNow();
+        ours.close();
+        etcd.close();
     }
 }

@@ -23,9 +23,10 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.util.Map;
@@ -53,12 +54,20 @@ final class Connection {
             LeaseTimeToLiveRequest.class, LeaseGrpc.getLeaseTimeToLiveMethod(),
             Empty.class, LEASE_LEASES);
 
-    private final Channel channel;
+    private final ManagedChannel channel;
     private WatchInbox watches;
 
-    Connection(Channel channel) {
-        this.channel = channel;
+    Connection(NettyChannelBuilder server) {
+        // A window that adapts costs a ping for each lone request.
+        channel = server.flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
+                .directExecutor()
+                .disableRetry()
+                .build();
         watches = WatchInbox.open(channel);
+    }
+
+    void close() {
+        channel.shutdownNow();
     }
 
     WatchInbox watches() {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
@@ -31,7 +32,7 @@ class EtcdComparisonTest {
 
     @Test
     void aShortRunGetsTheAnswersOfEtcd(@TempDir Path directory) throws Exception {
-        compare(directory, "raft", SEED, (both, traffic) -> traffic.run(0, 200));
+        compare(directory, "raft", Members.SHORT_LIVED, SEED, (both, traffic) -> traffic.run(0, 200));
     }
 
     @Tag("long")
@@ -39,15 +40,15 @@ class EtcdComparisonTest {
     @ValueSource(strings = {"raft", "paxos"})
     void hundredThousandRequestsGetTheAnswersOfEtcd(String engine, @TempDir Path directory) throws Exception {
         long seed = engine.equals("raft") ? SEED : SEED + 1;
-        compare(directory, engine, seed, (both, traffic) -> {
+        compare(directory, engine, List.of("-Xmx256m", "-XX:+UseSerialGC"), seed, (both, traffic) -> {
             traffic.run(Integer.getInteger("consenso.requests", 100_000), 1_000);
-            both.send(both.draw.watch(0));
             both.compareExpiry(78);
             both.endWatchers();
         });
     }
 
-    private static void compare(Path directory, String engine, long seed, BiConsumer<Comparison, Traffic> run)
+    private static void compare(
+            Path directory, String engine, List<String> javaOptions, long seed, BiConsumer<Comparison, Traffic> run)
             throws IOException, InterruptedException {
         boolean hasEtcd = Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
                 .anyMatch(place -> Files.isExecutable(Path.of(place, "etcd")));
@@ -57,13 +58,13 @@ class EtcdComparisonTest {
         try (Members etcd =
                         new Members(Members.ETCD, 1, directory.resolve("etcd"), PROGRESS, "--unsafe-no-fsync").start();
                 Members ours = new Members(
-                                Members.ours(Members.SHORT_LIVED),
+                                Members.ours(javaOptions),
                                 1,
                                 directory.resolve("ours"),
                                 PROGRESS,
                                 "--engine=" + engine)
                         .start();
-                Comparison both = new Comparison(ours.connect(0), etcd.connect(0), random)) {
+                Comparison both = new Comparison(ours.builder(0), etcd.builder(0), random)) {
             try {
                 run.accept(both, new Traffic(both, random));
             } catch (AssertionError e) {
