@@ -163,8 +163,8 @@ public abstract sealed class ConsensusException extends RuntimeException {
         private static final Pattern PREFIX = Pattern.compile("\\[code=(" + CODE.pattern() + ")] ");
 
         /**
-         * Release 0.3 has this message without a code. A command may catch it and put it into its reply or its state, so
-         * a prefix would make replicas and replays differ.
+         * Release 0.3 has this message without a code. A command may catch it and put it into its reply or its state,
+         * so a prefix would make replicas and replays differ.
          */
         private static final Pattern WRITES_TOO_LARGE = Pattern.compile("a command can write at most \\d+ bytes");
 

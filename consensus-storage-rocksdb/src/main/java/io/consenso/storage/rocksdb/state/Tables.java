@@ -12,8 +12,8 @@ import java.util.Map;
 public interface Tables extends TableReader {
     /**
      * The maximum size of the writes of one command, which are kept in the heap. Each counts with its key, its value and 128
-     * bytes more, and so does each changed entry of an index. Past it, a write throws {@link ConsensusException.Rejected}
-     * with the code {@code WRITES_TOO_LARGE}.
+     * bytes more, and so does each changed entry of an index. Past it, a write throws {@link
+     * ConsensusException.Rejected} with the code {@code WRITES_TOO_LARGE}.
      */
     int COMMAND_BYTES_MAX = 32 << 20;
 
