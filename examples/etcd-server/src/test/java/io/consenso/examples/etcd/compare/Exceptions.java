@@ -45,8 +45,6 @@ final class Exceptions {
         ORDER_OF_LEASE_LISTS,
         /** A watch from the compacted revision misses its deletes in etcd 3.4.23 (etcd-io/etcd#18089). */
         DELETE_AT_COMPACTED_REVISION,
-        /** etcd 3.4.23 gives the event that creates a key a previous value, if its transaction has deleted that (etcd-io/etcd#12739). */
-        PREVIOUS_VALUE_OF_A_NEW_KEY,
         /** The library of gRPC refuses a message above 2 MiB with the same code, but in its own words. */
         TEXT_OF_GRPC,
         /** Not sent: within 15 to 17 bytes of 1.5 MiB, etcd's answer depends on the length of its id of the request. */
@@ -204,18 +202,9 @@ final class Exceptions {
     List<Message> excuse(List<Message> ours, List<Message> etcd, long compacted) {
         List<Message> expected = certain(etcd, compacted);
         List<Message> excused = certain(ours, compacted);
-        for (int i = 0; i < Math.min(excused.size(), expected.size()); i++) {
-            if (expected.get(i) instanceof Event event
-                    && event.hasPrevKv()
-                    && event.getKv().getVersion() == 1
-                    && event.toBuilder().clearPrevKv().build().equals(excused.get(i))) {
-                count(Kind.PREVIOUS_VALUE_OF_A_NEW_KEY);
-                excused.set(i, event);
-            }
-        }
         Set<Message> ourDeletes = new HashSet<>(ours);
         Set<Message> etcdDeletes = new HashSet<>(etcd);
-        certain(ours, compacted).forEach(ourDeletes::remove);
+        excused.forEach(ourDeletes::remove);
         expected.forEach(etcdDeletes::remove);
         if (!excused.equals(expected) || !ourDeletes.containsAll(etcdDeletes)) {
             return ours;
