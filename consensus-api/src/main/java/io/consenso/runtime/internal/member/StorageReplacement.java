@@ -42,7 +42,8 @@ public record StorageReplacement(Changes changes, PeerId peer) {
                 replaced.complete(members);
             } else {
                 replaced.completeExceptionally(new ConsensusException.OutcomeUnknown(
-                        peer + " was removed, but is not a member again yet: " + failure.getMessage()));
+                        peer + " was removed, but is not a member again yet: " + failure.getMessage()
+                                + ". If the members still lack it, add it with changeMembership or consenso add"));
             }
         });
     }
