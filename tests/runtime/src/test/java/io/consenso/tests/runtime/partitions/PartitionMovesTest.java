@@ -84,6 +84,13 @@ class PartitionMovesTest extends PartitionedTest {
         prepare(1);
         cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
+        // The removal does not begin, because n4 never gets the list without n3.
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        to.equals(PartitionedCluster.n(4)) && group.endsWith("partitions/orders") && hasFourVoters()
+                                ? FrameFilter.Verdict.DROP
+                                : FrameFilter.Verdict.DELIVER);
         cluster.want(1, 2, 4);
         cluster.boot(4);
         cluster.awaitPlacement(
@@ -93,6 +100,11 @@ class PartitionMovesTest extends PartitionedTest {
         cluster.awaitSettled();
         assertThat(cluster.deletions()).doesNotContain("n3 " + cluster.group(0));
         addToAll(cluster.member(3), 2);
+    }
+
+    private boolean hasFourVoters() {
+        return cluster.replicasOf(cluster.group(0))
+                .anyMatch(replica -> replica.status().membership().voters().size() == 4);
     }
 
     @Test
