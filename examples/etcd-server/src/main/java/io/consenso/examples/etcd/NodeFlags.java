@@ -10,6 +10,9 @@ import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.TlsOptions;
 import io.etcd.jetcd.api.Member;
 import io.grpc.netty.GrpcSslContexts;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -204,7 +207,25 @@ final class NodeFlags {
         if (authorities != null) {
             tls.trustManager(authorities.toFile()).clientAuth(ClientAuth.REQUIRE);
         }
-        return tls.build();
+        return requireMatchingKey(tls.build());
+    }
+
+    /** Netty accepts any key, and then fails each handshake. So this tries one in memory. */
+    private SslContext requireMatchingKey(SslContext tls) throws IOException {
+        SslContext trusting = SslContextBuilder.forClient()
+                .trustManager(certificate.toFile())
+                .endpointIdentificationAlgorithm(null)
+                .build();
+        EmbeddedChannel client = new EmbeddedChannel(trusting.newHandler(ByteBufAllocator.DEFAULT));
+        EmbeddedChannel server = new EmbeddedChannel(tls.newHandler(ByteBufAllocator.DEFAULT));
+        try {
+            server.writeInbound(client.<Object>readOutbound());
+            client.writeInbound(server.outboundMessages().toArray());
+        } catch (DecoderException e) {
+            throw new IOException("--key-file does not belong to --cert-file: " + e.getMessage(), e);
+        }
+        client.releaseOutbound();
+        return tls;
     }
 
     static void require(boolean holds, String otherwise) {

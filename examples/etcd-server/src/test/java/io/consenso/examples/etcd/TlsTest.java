@@ -15,11 +15,13 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 @Tag("process")
 class TlsTest {
@@ -108,6 +110,23 @@ class TlsTest {
         assertThat(programs.fail(member(0, "").replaceFirst("m0\\.key", "missing.key")))
                 .contains("missing.key");
         assertThat(directory.resolve("m0")).doesNotExist();
+    }
+
+    @Test
+    void refusesTheKeyOfAnotherCertificate() throws Exception {
+        issue("m0", SEC_1, true);
+        String line = "node --listen-client-urls=https://127.0.0.1:1 --cert-file=DIR/m0.crt --key-file=DIR/other.key";
+        CommandLine command = EtcdCommand.commandLine(Map.of());
+        NodeCommand node = command.parseArgs(resolve(line).split(" "))
+                .subcommand()
+                .commandSpec()
+                .commandLine()
+                .getCommand();
+        for (String form : List.of(SEC_1, PKCS_1)) {
+            run("openssl " + form.formatted("DIR/other.key"));
+
+            assertThatThrownBy(node.flags::clientTls).hasMessageStartingWith("--key-file does not belong");
+        }
     }
 
     private void issue(String name, String keyForm, boolean isMember) throws Exception {
