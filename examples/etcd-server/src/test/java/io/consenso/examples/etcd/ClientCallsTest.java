@@ -115,6 +115,58 @@ class ClientCallsTest {
     }
 
     @Test
+    void aWriteThatIsOpenAtTheStopTimesOut() throws Exception {
+        try (Members members = new Members(SMALL, 2, directory).start()) {
+            int leader = leader(members);
+            Channel channel = members.connect(leader);
+            var old = GET.toBuilder().setSerializable(true).build();
+            assertThat(KVGrpc.newBlockingStub(channel).range(old).getCount()).isZero();
+            members.process(1 - leader).kill();
+
+            var open = new Probe<>(channel, KVGrpc.getPutMethod(), false).send(PUT).read();
+            assertThat(KVGrpc.newBlockingStub(channel).range(old).getCount()).isZero();
+            members.process(leader).terminate();
+
+            open.assertEnds(EtcdError.TIMEOUT);
+        }
+    }
+
+    @Test
+    void unreadResponsesOfWritesDoNotFillTheMemory() throws Exception {
+        int writes = 240;
+        try (Members members = new Members(SMALL, 1, directory).start()) {
+            var keys = KVGrpc.newBlockingStub(members.connect(0));
+            long revision = keys.put(put(LARGE.getKey(), 1 << 20)).getHeader().getRevision();
+            TxnRequest write = TxnRequest.newBuilder()
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(PUT))
+                    .addSuccess(RequestOp.newBuilder().setRequestRange(LARGE))
+                    .build();
+            ManagedChannel deaf = members.builder(0).flowControlWindow(1 << 16).build();
+            try {
+                List<Probe<?, ?>> calls = new ArrayList<>();
+                while (calls.size() < writes) {
+                    for (int i = 0; i < 20; i++) {
+                        calls.add(new Probe<>(deaf, KVGrpc.getTxnMethod(), false).send(write));
+                    }
+                    Programs.await(
+                            "the writes", () -> keys.range(GET).getHeader().getRevision() == revision + calls.size());
+                }
+                assertThat(keys.put(PUT).hasHeader()).isTrue();
+
+                for (var call : calls) {
+                    if (!call.read().end.get().isOk()) {
+                        call.assertEnds(EtcdError.TIMEOUT);
+                    }
+                }
+                assertThat(calls).anyMatch(call -> call.responses.size() == 1);
+            } finally {
+                deaf.shutdownNow();
+            }
+            assertThat(Programs.output(members.process(0))).doesNotContain("OutOf");
+        }
+    }
+
+    @Test
     void aLeaseOutlivesTheLeaderAndALongOutage() throws Exception {
         int ttl = 8;
         try (Members members = new Members(SMALL, 3, directory).start()) {

@@ -14,11 +14,19 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(Call.class);
 
     private final ServerCall<Q, R> call;
+    private Runnable whenGone = () -> {};
     private boolean hasHeaders;
-    private boolean isEnded;
+
+    /** The event loop sets it without the lock, which another thread holds while it encodes a large response. */
+    private volatile boolean isEnded;
 
     Call(ServerCall<Q, R> call) {
         this.call = call;
+    }
+
+    /** Sets what runs when all is sent or the client is gone. Call it before gRPC gets this listener. */
+    final void whenGone(Runnable action) {
+        whenGone = action;
     }
 
     /** Lets so many further requests arrive. */
@@ -62,8 +70,8 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
                         }));
     }
 
-    /** Releases what the call holds. It runs once, when all is sent or the client is gone. */
-    abstract void onGone();
+    /** Releases what the call holds, when all is sent or the client is gone. */
+    void release() {}
 
     @Override
     public final void onCancel() {
@@ -72,9 +80,8 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
 
     @Override
     public final void onComplete() {
-        synchronized (this) {
-            isEnded = true;
-        }
-        onGone();
+        isEnded = true;
+        release();
+        whenGone.run();
     }
 }

@@ -8,7 +8,6 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /** A call of {@code LeaseKeepAlive}. Each renewal is a command. It takes further requests only while the client reads. */
 final class KeepAliveCall extends Call<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
@@ -16,22 +15,16 @@ final class KeepAliveCall extends Call<LeaseKeepAliveRequest, LeaseKeepAliveResp
 
     private final Etcd etcd;
     private final Cluster cluster;
-    private final Consumer<Call<?, ?>> whenGone;
 
     /** Completes when all requests so far are answered, in their order. Only the callbacks of gRPC use it. */
     private CompletableFuture<?> answered = CompletableFuture.completedFuture(null);
 
     private final AtomicInteger unreplaced = new AtomicInteger();
 
-    KeepAliveCall(
-            ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call,
-            Etcd etcd,
-            Cluster cluster,
-            Consumer<Call<?, ?>> whenGone) {
+    KeepAliveCall(ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, Etcd etcd, Cluster cluster) {
         super(call);
         this.etcd = etcd;
         this.cluster = cluster;
-        this.whenGone = whenGone;
         request(REQUESTS_AHEAD);
     }
 
@@ -59,10 +52,5 @@ final class KeepAliveCall extends Call<LeaseKeepAliveRequest, LeaseKeepAliveResp
     @Override
     public void onHalfClose() {
         answered = answered.thenRun(() -> end(Status.OK));
-    }
-
-    @Override
-    void onGone() {
-        whenGone.accept(this);
     }
 }

@@ -44,14 +44,16 @@ final class Services {
             .setFullMethodName(LeaseGrpc.SERVICE_NAME + "/LeaseLeases")
             .build();
 
+    private record Kind(boolean isStream, boolean needsLeader) {}
+
     private final Etcd etcd;
     private final Cluster cluster;
     private final Watches watches;
     private final AtomicLong responseBytesLeft =
-            new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
+            new AtomicLong(Runtime.getRuntime().maxMemory() / 3);
 
-    /** The open streams, and whether each needs a leader. */
-    private final Map<Call<?, ?>, Boolean> streams = new ConcurrentHashMap<>();
+    /** The open calls. */
+    private final Map<Call<?, ?>, Kind> calls = new ConcurrentHashMap<>();
 
     private final Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
 
@@ -70,11 +72,11 @@ final class Services {
         unary(KVGrpc.getDeleteRangeMethod(), etcd::answer);
         unary(KVGrpc.getTxnMethod(), etcd::answer);
         unary(KVGrpc.getCompactMethod(), etcd::answer);
-        stream(WatchGrpc.getWatchMethod(), call -> new WatchCall(call, watches, cluster, streams::remove));
+        add(WatchGrpc.getWatchMethod(), call -> new WatchCall(call, watches, cluster));
 
         unary(LeaseGrpc.getLeaseGrantMethod(), etcd::answer);
         unary(LeaseGrpc.getLeaseRevokeMethod(), etcd::answer);
-        stream(LeaseGrpc.getLeaseKeepAliveMethod(), call -> new KeepAliveCall(call, etcd, cluster, streams::remove));
+        add(LeaseGrpc.getLeaseKeepAliveMethod(), call -> new KeepAliveCall(call, etcd, cluster));
         read(
                 LeaseGrpc.getLeaseTimeToLiveMethod(),
                 false,
@@ -119,11 +121,16 @@ final class Services {
 
     /** Ends all streams, or those that need a leader. */
     void endStreams(EtcdError error) {
-        streams.forEach((call, needsLeader) -> {
-            if (needsLeader || error != EtcdError.NO_LEADER) {
+        calls.forEach((call, kind) -> {
+            if (kind.isStream() && (kind.needsLeader() || error != EtcdError.NO_LEADER)) {
                 call.end(error.status());
             }
         });
+    }
+
+    /** Ends all calls with the error that leaves open whether a write is applied. */
+    void timeOutCalls() {
+        calls.keySet().forEach(call -> call.end(EtcdError.TIMEOUT.status()));
     }
 
     private <Q, R extends Message> void read(
@@ -132,26 +139,22 @@ final class Services {
     }
 
     private <Q, R extends Message> void unary(MethodDescriptor<Q, R> method, UnaryCall.Handler<Q> handler) {
-        add(method, (call, needsLeader) -> new UnaryCall<>(call, handler, cluster, responseBytesLeft));
+        add(method, call -> new UnaryCall<>(call, handler, cluster::completeHeaderOf, responseBytesLeft));
     }
 
-    private <Q, R> void stream(MethodDescriptor<Q, R> method, Function<ServerCall<Q, R>, Call<Q, R>> open) {
-        add(method, (call, needsLeader) -> {
-            Call<Q, R> stream = open.apply(call);
-            streams.put(stream, needsLeader);
-            return stream;
-        });
-    }
-
-    private <Q, R> void add(MethodDescriptor<Q, R> method, BiFunction<ServerCall<Q, R>, Boolean, Call<Q, R>> start) {
+    private <Q, R> void add(MethodDescriptor<Q, R> method, Function<ServerCall<Q, R>, Call<Q, R>> start) {
+        boolean isStream = !method.getType().clientSendsOneMessage();
         String service = Objects.requireNonNull(method.getServiceName());
         services.computeIfAbsent(service, ServerServiceDefinition::builder).addMethod(method, (call, headers) -> {
             boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
-            if (needsLeader && (isLeaderLost || method.getType().clientSendsOneMessage()) && !cluster.hasLeader()) {
+            if (needsLeader && (isLeaderLost || !isStream) && !cluster.hasLeader()) {
                 call.close(EtcdError.NO_LEADER.status(), new Metadata());
                 return new ServerCall.Listener<Q>() {};
             }
-            return start.apply(call, needsLeader);
+            Call<Q, R> started = start.apply(call);
+            calls.put(started, new Kind(isStream, needsLeader));
+            started.whenGone(() -> calls.remove(started));
+            return started;
         });
     }
 }

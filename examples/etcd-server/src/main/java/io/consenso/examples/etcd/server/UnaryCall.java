@@ -7,54 +7,62 @@ import io.consenso.examples.etcd.store.EtcdError;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
-/** A call with one request and one response. The response counts against the memory of all responses until it is sent. */
-final class UnaryCall<Q, R extends Message> extends Call<Q, R> implements LongConsumer {
-    /** Computes a response, and reports its size while it grows. */
+/**
+ * A call with one request and one response. All responses share some memory until they are sent. Each may take at most
+ * half of what the others leave, so large ones cannot make a small one fail.
+ */
+final class UnaryCall<Q, R extends Message> extends Call<Q, R> {
+    /** Computes a response. A read reports how its size changes, and ends if that throws. */
     interface Handler<Q> {
         CompletableFuture<? extends Message> answer(Q request, LongConsumer responseBytes);
     }
 
-    /** Small responses do not count, so that a large one cannot make them fail. */
-    private static final int FREE_BYTES = 64 << 10;
-
-    /** The open calls divide this, or a client could fill the memory with small responses that it never reads. */
-    private static final long FREE_BYTES_OF_ALL = Runtime.getRuntime().maxMemory() / 16;
-
-    private static final AtomicInteger OPEN = new AtomicInteger();
-
     private final Handler<Q> handler;
-    private final Cluster cluster;
+    private final UnaryOperator<R> completeHeader;
     private final AtomicLong bytesLeft;
     private boolean hasRequest;
-    private long bytes = -Math.min(FREE_BYTES, FREE_BYTES_OF_ALL / OPEN.incrementAndGet());
-    private boolean isGone;
 
-    UnaryCall(ServerCall<Q, R> call, Handler<Q> handler, Cluster cluster, AtomicLong bytesLeft) {
+    /** Guards the next two fields. The event loop must not wait for the lock of the call. */
+    private final Object lock = new Object();
+
+    private long bytes;
+    private boolean isReleased;
+
+    UnaryCall(ServerCall<Q, R> call, Handler<Q> handler, UnaryOperator<R> completeHeader, AtomicLong bytesLeft) {
         super(call);
         this.handler = handler;
-        this.cluster = cluster;
+        this.completeHeader = completeHeader;
         this.bytesLeft = bytesLeft;
         request(1);
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"
-    }) // a request has one kind of response, or fails the call
+    @SuppressWarnings("FutureReturnValueIgnored") // the last stage handles each failure
     public void onMessage(Q request) {
         hasRequest = true;
-        handler.answer(request, this)
-                .thenAccept(response -> {
-                    respond(cluster.completeHeaderOf((R) response));
-                    end(Status.OK);
-                })
+        handler.answer(request, growth -> grow(growth, EtcdError.RESPONSE_TOO_LARGE))
+                .thenAccept(this::finish)
                 .exceptionally(failure -> {
+                    release();
                     fail(failure);
                     return null;
                 });
+    }
+
+    @SuppressWarnings("unchecked") // a request has one kind of response
+    private void finish(Message answer) {
+        R response = completeHeader.apply((R) answer);
+        int size = response.getSerializedSize();
+        synchronized (lock) {
+            // A write is applied by now, so no other error would be true.
+            grow(Math.max(0, size - bytes), EtcdError.TIMEOUT);
+        }
+        respond(response);
+        end(Status.OK);
     }
 
     @Override
@@ -64,23 +72,23 @@ final class UnaryCall<Q, R extends Message> extends Call<Q, R> implements LongCo
         }
     }
 
-    /** Counts a change of the response. It also ends a read whose client is gone. */
-    @Override
-    public synchronized void accept(long growth) {
-        if (isGone) {
-            throw EtcdError.TIMEOUT.rejection();
-        }
-        long counted = Math.max(0, bytes + growth) - Math.max(0, bytes);
-        bytes += growth;
-        if (counted != 0 && bytesLeft.addAndGet(-counted) < 0 && counted > 0) {
-            throw EtcdError.RESPONSE_TOO_LARGE.rejection();
+    /** Counts a change of the response. Throws if it does not fit, or if its client is gone. */
+    private void grow(long growth, EtcdError otherwise) {
+        synchronized (lock) {
+            long needed = growth > 0 ? bytes + 2 * growth : 0;
+            if (isReleased || bytesLeft.getAndUpdate(left -> left < needed ? left : left - growth) < needed) {
+                throw otherwise.rejection();
+            }
+            bytes += growth;
         }
     }
 
     @Override
-    synchronized void onGone() {
-        isGone = true;
-        OPEN.decrementAndGet();
-        bytesLeft.addAndGet(Math.max(0, bytes));
+    void release() {
+        synchronized (lock) {
+            bytesLeft.addAndGet(bytes);
+            bytes = 0;
+            isReleased = true;
+        }
     }
 }

@@ -7,7 +7,6 @@ import io.consenso.examples.etcd.watch.Watches;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ServerCall;
-import java.util.function.Consumer;
 
 /** A call of {@code Watch}. It goes on after the last request. */
 final class WatchCall extends Call<WatchRequest, WatchResponse> implements WatchStream.Output {
@@ -15,18 +14,12 @@ final class WatchCall extends Call<WatchRequest, WatchResponse> implements Watch
 
     private final Watches watches;
     private final Cluster cluster;
-    private final Consumer<Call<?, ?>> whenGone;
     private final WatchStream stream;
 
-    WatchCall(
-            ServerCall<WatchRequest, WatchResponse> call,
-            Watches watches,
-            Cluster cluster,
-            Consumer<Call<?, ?>> whenGone) {
+    WatchCall(ServerCall<WatchRequest, WatchResponse> call, Watches watches, Cluster cluster) {
         super(call);
         this.watches = watches;
         this.cluster = cluster;
-        this.whenGone = whenGone;
         stream = watches.open(this);
         request(REQUESTS_AHEAD);
     }
@@ -57,8 +50,7 @@ final class WatchCall extends Call<WatchRequest, WatchResponse> implements Watch
     }
 
     @Override
-    void onGone() {
+    void release() {
         stream.close();
-        whenGone.accept(this);
     }
 }
