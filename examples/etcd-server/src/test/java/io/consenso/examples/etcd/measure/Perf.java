@@ -30,19 +30,31 @@ final class Perf implements Callable<Integer> {
     @Option(names = "--load", split = ",", description = "Some of s, m, l and xl; all by default.")
     private List<String> loads = List.of("s", "m", "l", "xl");
 
+    @Option(names = "--without-etcd", description = "Checks only this server, up to the first load that it fails.")
+    private boolean isAlone;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!List.of("s", "m", "l", "xl").containsAll(loads)) {
             throw new IllegalArgumentException("--load must be s, m, l or xl, but is " + loads);
         }
         List<String> missed = new ArrayList<>();
-        try (Side ours = setup.ours("");
-                Side etcd = setup.etcd()) {
-            Measurements.print("etcd %s", etcd.status().getVersion());
-            for (String load : loads) {
-                boolean isRequired = passes(etcd, load);
-                if (!passes(ours, load) && isRequired) {
-                    missed.add(load);
+        try (Side ours = setup.ours(Side.MEMBERS, "")) {
+            if (isAlone) {
+                for (String load : loads) {
+                    if (!passes(ours, load)) {
+                        return 1;
+                    }
+                }
+                return 0;
+            }
+            try (Side etcd = setup.etcd()) {
+                Measurements.print("etcd %s", etcd.status().getVersion());
+                for (String load : loads) {
+                    boolean isRequired = passes(etcd, load);
+                    if (!passes(ours, load) && isRequired) {
+                        missed.add(load);
+                    }
                 }
             }
         }

@@ -21,14 +21,14 @@ final class Setup {
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
     /** Starts this server, with further options for its JVMs. */
-    Side ours(String javaOptions) throws IOException, InterruptedException {
+    Side ours(int members, String javaOptions) throws IOException, InterruptedException {
         String all = "JAVA_OPTS=" + javaOptions + " " + System.getenv().getOrDefault("JAVA_OPTS", "");
         return Side.start(
-                "Consenso", List.of("env", all, System.getProperty("etcd.script")), data, "--engine=" + engine);
+                "Consenso", List.of("env", all, System.getProperty("etcd.script")), members, data, "--engine=" + engine);
     }
 
     /** Starts etcd. Its default quota of 2 GiB would end a long run. */
     Side etcd() throws IOException, InterruptedException {
-        return Side.start("etcd", Members.ETCD, data, "--quota-backend-bytes=" + (8L << 30));
+        return Side.start("etcd", Members.ETCD, Side.MEMBERS, data, "--quota-backend-bytes=" + (8L << 30));
     }
 }

@@ -14,6 +14,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Three running members of one server, and a connection to each. */
+/** The running members of one server, and a connection to each. */
 final class Side implements AutoCloseable {
     static final int MEMBERS = 3;
 
@@ -39,20 +40,23 @@ final class Side implements AutoCloseable {
         this.name = name;
         this.members = members;
         this.directory = directory;
-        connect();
     }
 
-    /** Starts the members in a new directory. It stays if they fail to start. */
-    static Side start(String name, List<String> program, Path parent, String... flags)
+    /** Starts the members in a new directory. It is also deleted if a signal ends this JVM. */
+    static Side start(String name, List<String> program, int count, Path parent, String... flags)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(Files.createDirectories(parent), "measure-" + name);
-        return new Side(name, new Members(program, MEMBERS, directory, flags).start(), directory);
+        Side side = new Side(name, new Members(program, count, directory, flags), directory);
+        Runtime.getRuntime().addShutdownHook(new Thread(side::destroy, "clean-up"));
+        side.members.start();
+        side.connect();
+        return side;
     }
 
     private void connect() {
         channels.forEach(ManagedChannel::shutdownNow);
         channels.clear();
-        for (int i = 0; i < MEMBERS; i++) {
+        for (int i = 0; i < members.count(); i++) {
             channels.add(members.builder(i)
                     .eventLoopGroup(loop)
                     .channelType(NioSocketChannel.class)
@@ -66,7 +70,7 @@ final class Side implements AutoCloseable {
 
     /** Returns the connections in turn. */
     ManagedChannel channel(long number) {
-        return channels.get((int) (number % MEMBERS));
+        return channels.get((int) (number % members.count()));
     }
 
     KVGrpc.KVStub keys(long number) {
@@ -85,7 +89,7 @@ final class Side implements AutoCloseable {
 
     /** Kills all members, and starts them again. */
     void restart() throws IOException, InterruptedException {
-        for (int i = 0; i < MEMBERS; i++) {
+        for (int i = 0; i < members.count(); i++) {
             members.process(i).kill();
         }
         members.start();
@@ -94,7 +98,7 @@ final class Side implements AutoCloseable {
 
     /** Returns the CPU time of the members so far. */
     long cpuNanos() {
-        return IntStream.range(0, MEMBERS)
+        return IntStream.range(0, members.count())
                 .mapToObj(members::process)
                 .mapToLong(member -> member.process()
                         .info()
@@ -117,8 +121,8 @@ final class Side implements AutoCloseable {
     }
 
     /** Prints the end of each log, to explain a failure. */
-    void printLogs() throws IOException {
-        for (int i = 0; i < MEMBERS; i++) {
+    synchronized void printLogs() throws IOException {
+        for (int i = 0; i < members.count() && Files.exists(directory); i++) {
             List<String> lines = members.process(i).logLines();
             lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(System.err::println);
         }
@@ -126,10 +130,20 @@ final class Side implements AutoCloseable {
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the thread
-    public void close() throws IOException {
+    public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        members.close();
+        destroy();
         loop.shutdownGracefully();
-        DirectoryTree.delete(directory);
+    }
+
+    private synchronized void destroy() {
+        members.close();
+        try {
+            if (Files.exists(directory)) {
+                DirectoryTree.delete(directory);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

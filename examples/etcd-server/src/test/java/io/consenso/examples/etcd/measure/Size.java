@@ -28,17 +28,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Stores far more than the heap holds, and deletes half of it in one request. */
+/** Stores far more than the heap holds, and deletes many keys in one request. */
 @Command(
         name = "size",
         description = {
-            "Loads random values into members with 512 MiB of heap, kills and starts them, deletes half of the keys in one"
-                    + " request, and compacts. It checks the keys after each step.",
-            "It needs about five times the size on the disk."
+            "Loads large random values and many small keys into members with 512 MiB of heap, kills and starts them,"
+                    + " deletes the small keys in one request, and compacts. It checks the keys after each step.",
+            "It needs about twice the size on the disk for each member."
         },
         mixinStandardHelpOptions = true)
 final class Size implements Callable<Integer> {
     private static final int TRANSACTION_BYTES = 256 << 10;
+    private static final int SMALL_BYTES = 16;
     private static final int OPERATIONS_MAX = 128;
     private static final int IN_FLIGHT = 12;
     private static final int SAMPLES = 1_000;
@@ -47,20 +48,30 @@ final class Size implements Callable<Integer> {
     @Mixin
     private final Setup setup = new Setup();
 
-    @Option(names = "--mib", description = "The size of all values; 10240 by default.")
+    @Option(names = "--mib", description = "The size of all large values; 10240 by default.")
     private long mib = 10_240;
 
-    @Option(names = "--keys", description = "1000000 by default.")
-    private int keys = 1_000_000;
+    @Option(names = "--value-kib", description = "The size of one large value, at most 256; 128 by default.")
+    private int valueKib = 128;
+
+    @Option(names = "--small-keys", description = "500000 by default.")
+    private int smallKeys = 500_000;
+
+    @Option(names = "--members", description = "3 by default.")
+    private int members = Side.MEMBERS;
+
+    /** The number of all keys. The small ones come first. */
+    private int keys;
 
     private long stepBegan;
 
     @Override
     public Integer call() throws Exception {
-        if (keys < 2 || mib < 1 || valueBytes() > TRANSACTION_BYTES) {
-            throw new IllegalArgumentException("--keys must be at least 2, and a value at most 256 KiB");
+        if (smallKeys < 1 || mib < 1 || members < 1 || valueKib < 1 || valueKib > TRANSACTION_BYTES >> 10) {
+            throw new IllegalArgumentException("all numbers must be positive, and --value-kib at most 256");
         }
-        try (Side side = setup.ours("-Xmx512m")) {
+        keys = Math.toIntExact(smallKeys + ((mib << 10) + valueKib - 1) / valueKib);
+        try (Side side = setup.ours(members, "-Xmx512m")) {
             try {
                 run(side);
             } catch (ExecutionException | RuntimeException e) {
@@ -73,17 +84,19 @@ final class Size implements Callable<Integer> {
 
     private void run(Side side) throws Exception {
         stepBegan = System.nanoTime();
-        load(side);
-        report(side, "loaded %,d keys with %,d bytes each", keys, valueBytes());
+        load(side, smallKeys, keys);
+        report(side, "loaded %,d keys with %d KiB each", keys - smallKeys, valueKib);
+        load(side, 0, smallKeys);
+        report(side, "loaded %,d keys with %d bytes each", smallKeys, SMALL_BYTES);
         verify(side, 0);
         side.restart();
         report(side, "killed and started all members");
         verify(side, 0);
-        int deleted = keys / 2;
-        long revision = delete(side, deleted);
-        verify(side, deleted);
+        long revision = delete(side, smallKeys);
+        verify(side, smallKeys);
+        requireCount(side, 0, keys, revision - 1);
         requireSamples(side, 0, revision - 1);
-        report(side, "the samples from before the delete are right");
+        report(side, "the count and the samples from before the delete are right");
         // The changes of the compacted revision itself stay.
         long later = side.blocking(0).put(probe()).getHeader().getRevision();
         require(
@@ -96,14 +109,14 @@ final class Size implements Callable<Integer> {
         require(side.awaitQuiet(Duration.ofMinutes(30)), "the compaction does not end");
         report(side, "compacted");
         requireCompacted(side, revision - 1);
-        verify(side, deleted);
+        verify(side, smallKeys);
     }
 
-    private void load(Side side) throws Exception {
-        int each = Math.min(OPERATIONS_MAX, TRANSACTION_BYTES / valueBytes());
-        Load.<TxnResponse>run(IN_FLIGHT, number -> number * each < keys, (number, response) -> {
+    private void load(Side side, int from, int until) throws Exception {
+        int each = Math.min(OPERATIONS_MAX, TRANSACTION_BYTES / valueBytes(from));
+        Load.<TxnResponse>run(IN_FLIGHT, number -> from + number * each < until, (number, response) -> {
             TxnRequest.Builder puts = TxnRequest.newBuilder();
-            for (long i = number * each; i < Math.min(keys, (number + 1) * each); i++) {
+            for (long i = from + number * each; i < Math.min(until, from + (number + 1) * each); i++) {
                 puts.addSuccessBuilder().getRequestPutBuilder().setKey(key(i)).setValue(value(i));
             }
             side.keys(number).txn(puts.build(), response);
@@ -112,22 +125,27 @@ final class Size implements Callable<Integer> {
 
     /** Requires that each member has exactly the keys from the first on. */
     private void verify(Side side, int first) {
-        RangeRequest all = RangeRequest.newBuilder()
-                .setKey(key(0))
-                .setRangeEnd(key(keys))
-                .setCountOnly(true)
-                .build();
-        for (int member = 0; member < Side.MEMBERS; member++) {
-            long count = side.blocking(member).range(all).getCount();
-            require(count == keys - first, "member " + member + " has " + count + " keys");
+        for (int member = 0; member < members; member++) {
+            requireCount(side, member, keys - first, 0);
         }
         requireSamples(side, first, 0);
         report(side, "each member has %,d keys, and the samples are right", keys - first);
     }
 
+    private void requireCount(Side side, int member, int expected, long revision) {
+        RangeRequest all = RangeRequest.newBuilder()
+                .setKey(key(0))
+                .setRangeEnd(key(keys))
+                .setRevision(revision)
+                .setCountOnly(true)
+                .build();
+        long count = side.blocking(member).range(all).getCount();
+        require(count == expected, "member " + member + " has " + count + " keys");
+    }
+
     private void requireSamples(Side side, int first, long revision) {
         for (int sample = 0; sample < SAMPLES; sample++) {
-            int number = ThreadLocalRandom.current().nextInt(keys);
+            int number = ThreadLocalRandom.current().nextInt(sample % 2 * smallKeys, sample % 2 == 0 ? smallKeys : keys);
             RangeRequest read = RangeRequest.newBuilder()
                     .setKey(key(number))
                     .setRevision(revision)
@@ -225,12 +243,12 @@ final class Size implements Callable<Integer> {
         return ByteString.copyFromUtf8("/size/" + (FIRST_NAME + number));
     }
 
-    private int valueBytes() {
-        return Math.toIntExact(((mib << 20) + keys - 1) / keys);
+    private int valueBytes(long number) {
+        return number < smallKeys ? SMALL_BYTES : valueKib << 10;
     }
 
     private ByteString value(long number) {
-        byte[] value = new byte[valueBytes()];
+        byte[] value = new byte[valueBytes(number)];
         new SplittableRandom(number).nextBytes(value);
         return UnsafeByteOperations.unsafeWrap(value);
     }

@@ -92,7 +92,7 @@ final class Speed implements Callable<Integer> {
         if (rounds < 1 || time.toMillis() < 100) {
             throw new IllegalArgumentException("--rounds must be at least 1, and --seconds at least 100ms");
         }
-        try (Side ours = setup.ours("")) {
+        try (Side ours = setup.ours(Side.MEMBERS, "")) {
             if (isAlone) {
                 measure(List.of(ours));
                 return 0;
