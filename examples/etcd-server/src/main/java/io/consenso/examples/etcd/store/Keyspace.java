@@ -4,6 +4,7 @@ package io.consenso.examples.etcd.store;
 
 import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
+import io.consenso.examples.etcd.proto.Change;
 import io.consenso.examples.etcd.proto.Deletion;
 import io.consenso.examples.etcd.proto.Head;
 import io.consenso.examples.etcd.proto.Version;
@@ -13,6 +14,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -97,16 +99,20 @@ class Keyspace {
         return replaced.version().getRevision() < revision ? Optional.of(replaced) : at(replaced, revision - 1);
     }
 
+    /** Follows the previous versions back to a revision. If one step is not enough, it jumps close to it. */
     private Optional<Row> at(Row newest, long revision) {
-        Optional<Row> then = newest.version().getRevision() <= revision
-                ? Optional.of(newest)
-                : tables.scan(Layout.PAST
-                                .where(Layout.bytes(newest.key()))
-                                .atMost(revision)
-                                .descending())
+        Version version = newest.version();
+        for (int steps = 0; version.getRevision() > revision; steps++) {
+            if (steps == 1) {
+                version = tables.scan(
+                                Layout.PAST.where(Layout.bytes(newest.key())).atLeast(revision + 1))
                         .findFirst()
-                        .map(past -> new Row(newest.key(), past.getValue()));
-        return then.filter(row -> exists(row, revision));
+                        .map(Map.Entry::getValue)
+                        .orElse(version);
+            }
+            version = change(new Row(newest.key(), version)).getPrevious();
+        }
+        return Optional.of(new Row(newest.key(), version)).filter(row -> exists(row, revision));
     }
 
     private boolean exists(Row row, long revision) {
@@ -133,7 +139,11 @@ class Keyspace {
     }
 
     final ByteString value(Row row) {
-        return tables.get(Layout.CHANGES, row.place()).orElseThrow().getValue();
+        return change(row).getValue();
+    }
+
+    private Change change(Row row) {
+        return tables.get(Layout.CHANGES, row.place()).orElseThrow();
     }
 
     /** Returns a key and its value for a response. */

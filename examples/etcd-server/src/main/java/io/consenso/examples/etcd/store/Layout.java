@@ -37,7 +37,9 @@ final class Layout {
     /** The newest version of each key. That of a deleted key stays until it is compacted. */
     static final Table<Bytes, Version> KEYS = Table.of("keys", Codec.BYTES, codec(Version.parser()));
 
-    /** The older versions, for reads of past revisions. */
+    static final int PAST_STRIDE = 16;
+
+    /** The older versions whose number is a multiple of the stride. A read of the past goes back from one of them. */
     static final Table<PastKey, Version> PAST = Table.of("past", PastKey.class, codec(Version.parser()));
 
     /** All versions with their values, in the order of their revisions. */

@@ -157,7 +157,9 @@ final class Revision extends Keyspace {
         Change.Builder change = Change.newBuilder().setVersion(version).setValue(value);
         if (previous != null) {
             change.setPrevious(previous.version());
-            writes.put(Layout.PAST, Layout.PastKey.of(key, previous.version()), previous.version());
+            if (previous.version().getNumber() % Layout.PAST_STRIDE == 0) {
+                writes.put(Layout.PAST, Layout.PastKey.of(key, previous.version()), previous.version());
+            }
         }
         long formerLease = change.getPrevious().getLease();
         if (formerLease != version.getLease() && formerLease != 0) {

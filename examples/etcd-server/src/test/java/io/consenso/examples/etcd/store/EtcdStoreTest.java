@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.consenso.examples.etcd.proto.Chore;
+import io.consenso.storage.rocksdb.state.TableReader;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.PutRequest;
@@ -27,10 +28,13 @@ import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +68,35 @@ class EtcdStoreTest {
             assertThat(((PutResponse) store.apply(put(A, "4", 0))).getHeader().getRevision())
                     .isEqualTo(jumped + 2);
         }
+    }
+
+    @Test
+    void eachPastVersionIsFoundWithFewReads(@TempDir Path directory) throws IOException {
+        try (BareStore store = new BareStore(directory)) {
+            int last = 120;
+            for (int revision = 2; revision <= last; revision++) {
+                store.apply(revision % 50 == 0 ? delete(A, ByteString.EMPTY) : put(A, "v" + revision, 0));
+            }
+            for (int compacted : List.of(1, 40, 51, 70)) {
+                store.apply(compact(compacted));
+                store.finishChores();
+                store.inspect(view -> IntStream.rangeClosed(compacted, last).forEach(revision -> {
+                    AtomicInteger reads = new AtomicInteger();
+                    assertThat(keys(counting(view, reads), FIRST_KEY, revision))
+                            .extracting(key -> key.getValue().toStringUtf8())
+                            .isEqualTo(revision == 1 || revision % 50 == 0 ? List.of() : List.of("v" + revision));
+                    assertThat(reads).hasValueLessThanOrEqualTo(Layout.PAST_STRIDE + 5);
+                }));
+            }
+        }
+    }
+
+    private static TableReader counting(TableReader view, AtomicInteger reads) {
+        return (TableReader) Proxy.newProxyInstance(
+                TableReader.class.getClassLoader(), new Class<?>[] {TableReader.class}, (proxy, method, arguments) -> {
+                    reads.incrementAndGet();
+                    return method.invoke(view, arguments);
+                });
     }
 
     @Test
