@@ -30,7 +30,7 @@ final class Perf implements Callable<Integer> {
     @Option(names = "--load", split = ",", description = "Some of s, m, l and xl; all by default.")
     private List<String> loads = List.of("s", "m", "l", "xl");
 
-    @Option(names = "--without-etcd", description = "Checks only this server, up to the first load that it fails.")
+    @Option(names = "--without-etcd", description = "Checks only this server, which must pass all loads.")
     private boolean isAlone;
 
     @Override
@@ -41,12 +41,11 @@ final class Perf implements Callable<Integer> {
         List<String> missed = new ArrayList<>();
         try (Side ours = setup.ours(Side.MEMBERS, "")) {
             if (isAlone) {
+                boolean passesAll = true;
                 for (String load : loads) {
-                    if (!passes(ours, load)) {
-                        return 1;
-                    }
+                    passesAll &= passes(ours, load);
                 }
-                return 0;
+                return passesAll ? 0 : 1;
             }
             try (Side etcd = setup.etcd()) {
                 Measurements.print("etcd %s", etcd.status().getVersion());

@@ -24,7 +24,11 @@ final class Setup {
     Side ours(int members, String javaOptions) throws IOException, InterruptedException {
         String all = "JAVA_OPTS=" + javaOptions + " " + System.getenv().getOrDefault("JAVA_OPTS", "");
         return Side.start(
-                "Consenso", List.of("env", all, System.getProperty("etcd.script")), members, data, "--engine=" + engine);
+                "Consenso",
+                List.of("env", all, System.getProperty("etcd.script")),
+                members,
+                data,
+                "--engine=" + engine);
     }
 
     /** Starts etcd. Its default quota of 2 GiB would end a long run. */

@@ -145,7 +145,8 @@ final class Size implements Callable<Integer> {
 
     private void requireSamples(Side side, int first, long revision) {
         for (int sample = 0; sample < SAMPLES; sample++) {
-            int number = ThreadLocalRandom.current().nextInt(sample % 2 * smallKeys, sample % 2 == 0 ? smallKeys : keys);
+            int number =
+                    ThreadLocalRandom.current().nextInt(sample % 2 * smallKeys, sample % 2 == 0 ? smallKeys : keys);
             RangeRequest read = RangeRequest.newBuilder()
                     .setKey(key(number))
                     .setRevision(revision)
