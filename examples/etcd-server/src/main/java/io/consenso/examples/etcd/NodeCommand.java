@@ -19,6 +19,7 @@ import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
@@ -115,7 +116,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
             Replica.Builder builder = node.replica(GROUP)
                     .engine(factory)
                     .stateMachine(new EtcdStore())
-                    .options(Etcd.options().servesClients(true).build())
+                    .options(ReplicaOptions.builder().servesClients(true).build())
                     .listener(this);
             for (Url url : flags.metricsUrls()) {
                 parts.add(Monitoring.serve(node, url.address()));

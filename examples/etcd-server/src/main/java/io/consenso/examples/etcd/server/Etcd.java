@@ -11,7 +11,6 @@ import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.examples.etcd.store.Reads;
 import io.consenso.examples.etcd.store.Requests;
 import io.consenso.runtime.Replica;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.RangeRequest;
@@ -26,17 +25,12 @@ import java.util.function.LongConsumer;
  */
 public final class Etcd {
     private final Replica replica;
-    private final TypedGroup<Message, Bytes, Message, Long> group;
+    private final TypedGroup<Message, Bytes, Message, Bytes> group;
 
     /** Uses a replica of an {@link EtcdStore}. */
     public Etcd(Replica replica) {
         this.replica = replica;
         group = replica.typed(EtcdStore.SCHEMA);
-    }
-
-    /** Returns the options of such a replica. Its feed only wakes the watchers, so it needs to keep little. */
-    public static ReplicaOptions.Builder options() {
-        return ReplicaOptions.builder().feedBytesMax(64 << 10).feedRetentionBytes(1 << 20);
     }
 
     /**

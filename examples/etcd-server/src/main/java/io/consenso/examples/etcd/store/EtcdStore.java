@@ -5,7 +5,6 @@ package io.consenso.examples.etcd.store;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import io.consenso.Bytes;
-import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.Schema;
 import io.consenso.examples.etcd.proto.Chore;
@@ -34,33 +33,29 @@ import org.rocksdb.ColumnFamilyOptions;
 /**
  * The state machine. Its commands are the requests of etcd that write, and its replies their responses. {@link Reads} and
  * {@link History} read its views.
- *
- * <p>The feed only tells that the history has grown, by its last revision. Watchers read the changes from a table, because
- * they may start at any revision that is not compacted.
  */
-public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Long> {
-    /** The commands, replies and events. */
-    public static final Schema<Message, Bytes, Message, Long> SCHEMA = Schema.of(
-                    new MessageCodec(
-                            PutRequest.getDefaultInstance(),
-                            TxnRequest.getDefaultInstance(),
-                            DeleteRangeRequest.getDefaultInstance(),
-                            LeaseKeepAliveRequest.getDefaultInstance(),
-                            LeaseGrantRequest.getDefaultInstance(),
-                            LeaseRevokeRequest.getDefaultInstance(),
-                            CompactionRequest.getDefaultInstance(),
-                            Member.getDefaultInstance(),
-                            Chore.getDefaultInstance()),
-                    new MessageCodec(
-                            PutResponse.getDefaultInstance(),
-                            TxnResponse.getDefaultInstance(),
-                            DeleteRangeResponse.getDefaultInstance(),
-                            LeaseKeepAliveResponse.getDefaultInstance(),
-                            LeaseGrantResponse.getDefaultInstance(),
-                            LeaseRevokeResponse.getDefaultInstance(),
-                            CompactionResponse.getDefaultInstance(),
-                            Empty.getDefaultInstance()))
-            .withEvents(Codec.LONG);
+public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes> {
+    /** The commands and replies. */
+    public static final Schema<Message, Bytes, Message, Bytes> SCHEMA = Schema.of(
+            new MessageCodec(
+                    PutRequest.getDefaultInstance(),
+                    TxnRequest.getDefaultInstance(),
+                    DeleteRangeRequest.getDefaultInstance(),
+                    LeaseKeepAliveRequest.getDefaultInstance(),
+                    LeaseGrantRequest.getDefaultInstance(),
+                    LeaseRevokeRequest.getDefaultInstance(),
+                    CompactionRequest.getDefaultInstance(),
+                    Member.getDefaultInstance(),
+                    Chore.getDefaultInstance()),
+            new MessageCodec(
+                    PutResponse.getDefaultInstance(),
+                    TxnResponse.getDefaultInstance(),
+                    DeleteRangeResponse.getDefaultInstance(),
+                    LeaseKeepAliveResponse.getDefaultInstance(),
+                    LeaseGrantResponse.getDefaultInstance(),
+                    LeaseRevokeResponse.getDefaultInstance(),
+                    CompactionResponse.getDefaultInstance(),
+                    Empty.getDefaultInstance()));
 
     /** Creates the state machine of one replica. */
     public EtcdStore() {
@@ -88,23 +83,20 @@ public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, 
     }
 
     @Override
-    protected Message apply(Message request, Tables tables, CommandContext<Message, Long> context) {
+    protected Message apply(Message request, Tables tables, CommandContext<Message, Bytes> context) {
         // The server has checked it, unless it comes from a remote client of Consenso.
         Requests.requireValid(request);
         Revision command = new Revision(tables);
         Message response = answer(request, command, context);
         Head before = command.head;
         Head after = command.commit();
-        if (after.getRevision() > before.getRevision() || after.getDeletions() < before.getDeletions()) {
-            context.emit(after.getRevision());
-        }
         if (after.getCompacted() > before.getCompacted() || after.getDeletions() > before.getDeletions()) {
             scheduleChore(context);
         }
         return response;
     }
 
-    private static Message answer(Message request, Revision command, CommandContext<Message, Long> context) {
+    private static Message answer(Message request, Revision command, CommandContext<Message, Bytes> context) {
         if (request instanceof PutRequest put) {
             return command.put(put);
         } else if (request instanceof TxnRequest transaction) {
@@ -127,7 +119,7 @@ public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, 
         return Empty.getDefaultInstance();
     }
 
-    private static void scheduleChore(CommandContext<Message, Long> context) {
+    private static void scheduleChore(CommandContext<Message, Bytes> context) {
         // It is due at once: the log time stands still after the clocks have gone back, and watchers wait for it.
         context.schedule("chore", context.timeMillis(), Chore.getDefaultInstance());
     }

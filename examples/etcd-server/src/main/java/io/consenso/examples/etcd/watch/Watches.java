@@ -2,24 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.etcd.watch;
 
-import io.consenso.Bytes;
-import io.consenso.EventPosition;
-import io.consenso.EventsLostException;
-import io.consenso.FeedEvent;
+import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
 import io.consenso.examples.etcd.store.History;
 import io.consenso.runtime.Replica;
 import io.consenso.storage.rocksdb.state.TableView;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves all streams of a member in rounds. Each round reads one view, and the feed starts the next. Thread-safe. */
+/** Serves all streams of a member in rounds, each on one view. A read waits for the next log entry. Thread-safe. */
 public final class Watches {
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+    private static final Duration WAIT_MAX = Duration.ofDays(365);
 
     private final Replica replica;
     private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
@@ -27,15 +26,19 @@ public final class Watches {
     /** The calls of {@link #wake} that no round has followed. A round runs or waits while it is not 0. */
     private final AtomicInteger wakes = new AtomicInteger();
 
+    private final AtomicBoolean awaitsEntry = new AtomicBoolean();
+    private volatile long servedIndex;
+
+    /** The applied index at the end of the last round. The streams need a view that is not older than their requests. */
+    private long indexMin;
+
     private Watches(Replica replica) {
         this.replica = replica;
     }
 
     /** Serves watches until the replica stops. */
     public static Watches start(Replica replica) {
-        Watches watches = new Watches(replica);
-        watches.listen(EventPosition.FIRST);
-        return watches;
+        return new Watches(replica);
     }
 
     /** Adds a stream. Close it when its client is gone. */
@@ -55,10 +58,7 @@ public final class Watches {
         wake();
     }
 
-    /**
-     * Starts a round soon. Call it when a stream has room again, and about once a second: the replica may refuse a round,
-     * and the feed does not tell of a compaction.
-     */
+    /** Starts a round soon. Call it when a stream has room again, and about once a second: the replica may refuse one. */
     public void wake() {
         if (!streams.isEmpty() && wakes.getAndIncrement() == 0) {
             startRound();
@@ -73,12 +73,35 @@ public final class Watches {
                 wakes.set(0);
             } else if (isBehind || wakes.addAndGet(-seen) > 0) {
                 startRound();
+            } else {
+                awaitEntry();
             }
         });
     }
 
-    /** A read can run on after its deadline, so two may overlap. An older view then has nothing new for a watcher. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the outcome
+    private void awaitEntry() {
+        if (streams.isEmpty() || awaitsEntry.getAndSet(true)) {
+            return;
+        }
+        ReadMode next = ReadMode.atLeast(servedIndex + 1).withTimeout(WAIT_MAX);
+        replica.read(TableView.class, next, this::serve).whenComplete((isBehind, failure) -> {
+            awaitsEntry.set(false);
+            if (failure instanceof ConsensusException.Halted) {
+                streams.forEach(stream -> stream.fail(failure));
+            } else if (failure == null && isBehind) {
+                wake();
+            } else if (failure == null) {
+                awaitEntry();
+            }
+        });
+    }
+
+    /** Returns whether a further round is needed. Reads overlap, so a view can be too old. */
     private synchronized boolean serve(TableView view) {
+        if (view.index() < indexMin) {
+            return true;
+        }
         Round round = new Round(new History(view));
         boolean isBehind = false;
         for (WatchStream stream : streams) {
@@ -89,33 +112,8 @@ public final class Watches {
                 stream.fail(e);
             }
         }
+        servedIndex = view.index();
+        indexMin = replica.position().index();
         return isBehind;
-    }
-
-    private void listen(EventPosition from) {
-        replica.events(from).subscribe(new Flow.Subscriber<FeedEvent<Bytes>>() {
-            @Override
-            public void onSubscribe(Flow.Subscription subscription) {
-                subscription.request(Long.MAX_VALUE);
-            }
-
-            @Override
-            public void onNext(FeedEvent<Bytes> event) {
-                wake();
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                if (failure instanceof EventsLostException lost) {
-                    listen(lost.oldest());
-                    wake();
-                } else {
-                    streams.forEach(stream -> stream.fail(failure));
-                }
-            }
-
-            @Override
-            public void onComplete() {}
-        });
     }
 }

@@ -75,9 +75,7 @@ final class EtcdTrial {
         Faults faults = schedule.applyTo(cluster);
         etcd.start(options -> options.requestTimeout(Duration.ofMillis(random.nextInt(500, 3_000)))
                 .snapshotEvery(64L << random.nextInt(3), 64 << 20, Duration.ofHours(1))
-                .trailingEntries(random.nextBoolean() ? 0 : random.nextInt(30))
-                .feedBytesMax(256L << random.nextInt(8))
-                .feedRetentionBytes(256L << random.nextInt(8)));
+                .trailingEntries(random.nextBoolean() ? 0 : random.nextInt(30)));
         Load load = new Load(etcd);
         load.start(FAULTY);
         for (int i = 0; i < 3; i++) {

@@ -7,7 +7,6 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.StateMachine;
 import io.consenso.examples.Protocol;
-import io.consenso.examples.etcd.server.Etcd;
 import io.consenso.examples.etcd.store.EtcdError;
 import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.runtime.ReplicaListener;
@@ -51,9 +50,10 @@ public final class SimulatedEtcd implements AutoCloseable {
                 .listener(this::listener);
     }
 
-    /** Starts the members with these changes of the server's options. Nothing wakes the watches at intervals. */
+    /** Starts the members with these changes of the options. Nothing wakes the watches at intervals. */
     public SimulatedEtcd start(UnaryOperator<ReplicaOptions.Builder> options) {
-        cluster.options(options.apply(Etcd.options().haltOnDivergence(true)).build())
+        cluster.options(options.apply(ReplicaOptions.builder().haltOnDivergence(true))
+                        .build())
                 .start();
         return this;
     }
