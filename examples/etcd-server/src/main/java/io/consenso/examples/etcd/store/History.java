@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.etcd.store;
 
+import com.google.protobuf.ByteString;
 import io.consenso.examples.etcd.proto.Change;
+import io.consenso.examples.etcd.proto.Deletion;
 import io.consenso.examples.etcd.proto.Version;
 import io.consenso.storage.rocksdb.state.TableReader;
 import io.etcd.jetcd.api.Event;
@@ -62,15 +64,30 @@ public final class History {
         return keys.head.getCompacted();
     }
 
-    /** Returns the first revision whose changes cannot be read yet. A large delete holds it back for a while. */
-    public long end() {
-        return keys.deletions.isEmpty() ? revision() + 1 : keys.deletions.get(0).getRevision();
+    /**
+     * Returns the first revision whose changes of these keys cannot be read yet. A large delete at or behind the first
+     * wanted revision holds it back, until it has passed the keys.
+     */
+    public long end(KeyRange range, long first) {
+        for (Deletion deletion : keys.deletions) {
+            if (deletion.getRevision() >= first && mayChange(deletion, range)) {
+                return deletion.getRevision();
+            }
+        }
+        return revision() + 1;
     }
 
-    /** Returns the changes from a position on, which lies between {@link #compacted} and {@link #end}. */
-    public Stream<Entry> from(Place first) {
+    private boolean mayChange(Deletion deletion, KeyRange range) {
+        ByteString start = KeyRange.ORDER.compare(deletion.getKey(), range.key()) > 0 ? deletion.getKey() : range.key();
+        return deletion.getLease() == 0
+                ? range.covers(start) && new KeyRange(deletion.getKey(), deletion.getRangeEnd()).covers(start)
+                : keys.newestOf(deletion.getLease(), start).limit(1).anyMatch(row -> range.covers(row.key()));
+    }
+
+    /** Returns the changes from an uncompacted position to an {@link #end}. Those of other keys may be incomplete. */
+    public Stream<Entry> between(Place first, long end) {
         return keys.tables
-                .scan(Layout.CHANGES.all().from(first).until(Place.startOf(end())))
+                .scan(Layout.CHANGES.all().from(first).until(Place.startOf(end)))
                 .map(row -> new Entry(row.getKey(), row.getValue()));
     }
 }

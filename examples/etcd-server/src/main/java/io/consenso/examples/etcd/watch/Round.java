@@ -41,32 +41,36 @@ final class Round {
         }
     }
 
+    private record Span(Place first, long end) {}
+
     final History history;
 
-    private final Map<Place, Batch> batches = new HashMap<>();
+    private final Map<Span, Batch> batches = new HashMap<>();
     private int reads;
 
     Round(History history) {
         this.history = history;
     }
 
-    Batch from(Place first) {
-        if (batches.size() == BATCHES_MAX && !batches.containsKey(first)) {
+    Batch from(Place first, long end) {
+        Span span = new Span(first, end);
+        if (batches.size() == BATCHES_MAX && !batches.containsKey(span)) {
             batches.clear();
         }
-        return batches.computeIfAbsent(first, this::read);
+        return batches.computeIfAbsent(span, this::read);
     }
 
     int reads() {
         return reads;
     }
 
-    private Batch read(Place first) {
+    private Batch read(Span span) {
         reads++;
         List<History.Entry> entries = new ArrayList<>();
         NavigableMap<ByteString, List<Integer>> byKey = new TreeMap<>(KeyRange.ORDER);
         long bytes = 0;
-        for (Iterator<History.Entry> scan = history.from(first).iterator(); scan.hasNext(); ) {
+        Iterator<History.Entry> scan = history.between(span.first, span.end).iterator();
+        while (scan.hasNext()) {
             History.Entry entry = scan.next();
             if (bytes >= BATCH_BYTES) {
                 long revision = entry.place().revision();
@@ -79,6 +83,6 @@ final class Round {
             entries.add(entry);
             bytes += entry.event().getSerializedSize() + ENTRY_BYTES;
         }
-        return new Batch(entries, byKey, Place.startOf(history.end()));
+        return new Batch(entries, byKey, Place.startOf(span.end));
     }
 }

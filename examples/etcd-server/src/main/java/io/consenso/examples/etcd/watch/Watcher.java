@@ -64,8 +64,9 @@ final class Watcher {
             output.send(response(id, 0).setCanceled(true).setCompactRevision(history.compacted()));
             return false;
         }
-        if (isBehind(history)) {
-            read(round.from(next));
+        long end = history.end(range, next.revision());
+        if (next.revision() < end) {
+            read(round.from(next, end));
         }
         if (owesProgress && isCurrent(history)) {
             output.send(response(id, history.revision()));
@@ -124,7 +125,7 @@ final class Watcher {
     }
 
     boolean isBehind(History history) {
-        return next.revision() < history.end();
+        return next.revision() < history.end(range, next.revision());
     }
 
     /** Returns whether the client has all events up to the newest revision, and has not asked for a later start. */

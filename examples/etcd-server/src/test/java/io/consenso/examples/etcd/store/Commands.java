@@ -87,7 +87,7 @@ final class Commands {
 
     static boolean hasUnfinishedDeletion(TableReader view) {
         History history = new History(view);
-        return history.end() <= history.revision();
+        return history.end(new KeyRange(FIRST_KEY, KeyRange.OPEN), 1) <= history.revision();
     }
 
     /** Requires one row for each key and lease, and no other. */

@@ -108,6 +108,9 @@ class UnfinishedDeletionsTest {
                                     someDelete(),
                                     delete(key(), KeyRange.OPEN))));
             compareKeys();
+            KeyRange untouched = byLease ? new KeyRange(text("z"), KeyRange.OPEN) : new KeyRange(text("!"), text("/"));
+            store.inspect(view ->
+                    assertThat(new History(view).end(untouched, model.revision)).isEqualTo(model.revision + 1));
         }
 
         void restart() throws IOException {
@@ -210,14 +213,23 @@ class UnfinishedDeletionsTest {
         }
 
         private void compareHistory() {
+            compareHistory(new KeyRange(text("/"), KeyRange.OPEN));
+            DeleteRangeRequest few = someDelete();
+            compareHistory(new KeyRange(few.getKey(), few.getRangeEnd()));
+        }
+
+        private void compareHistory(KeyRange range) {
             store.inspect(view -> {
                 History history = new History(view);
-                if (model.compacted < history.end()) {
-                    assertThat(history.from(Place.startOf(model.compacted))
-                                    .map(History.Entry::eventWithPrevious)
-                                    .toList())
-                            .isEqualTo(model.history(history.end()));
-                }
+                long end = history.end(range, model.compacted);
+                assertThat(history.between(Place.startOf(model.compacted), end)
+                                .filter(entry ->
+                                        range.covers(entry.event().getKv().getKey()))
+                                .map(History.Entry::eventWithPrevious)
+                                .toList())
+                        .isEqualTo(model.history(end).stream()
+                                .filter(event -> range.covers(event.getKv().getKey()))
+                                .toList());
             });
         }
 

@@ -236,6 +236,23 @@ class WatchGuaranteesTest extends WatchFixture {
     }
 
     @Test
+    void aCompactionPastAnUnfinishedDeleteEndsNoWatchOfOtherKeys() {
+        start(1);
+        for (int i = 0; i < 32; i++) {
+            call(fill("k/", i * 128, 128, "1", 0));
+        }
+        WatchClient client = client(leader, WINDOW);
+        Watch same = client.watch(watching("k/", 0));
+        List<Watch> others = List.of(client.watch(watching("a", 0)), client.watch(watching("z/", 0)));
+        idle();
+        call(delete("k/"));
+        call(compact(call(txn(put("a", "1"), put("z/0", "1")))));
+        client.awaitAll();
+        assertThat(same.compacted()).as("the delete was unfinished").isEqualTo(etcd.revision());
+        assertThat(others).allMatch(watch -> watch.events().size() == 1);
+    }
+
+    @Test
     void aLargeDeleteArrivesAfterTheWallClockHasGoneBack() {
         start(1);
         for (int i = 0; i < 8; i++) {
