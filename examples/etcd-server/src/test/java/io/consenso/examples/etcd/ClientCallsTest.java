@@ -123,7 +123,8 @@ class ClientCallsTest {
             assertThat(KVGrpc.newBlockingStub(channel).range(old).getCount()).isZero();
             members.process(1 - leader).kill();
 
-            var open = new Probe<>(channel, KVGrpc.getPutMethod(), false).send(PUT).read();
+            var open =
+                    new Probe<>(channel, KVGrpc.getPutMethod(), false).send(PUT).read();
             assertThat(KVGrpc.newBlockingStub(channel).range(old).getCount()).isZero();
             members.process(leader).terminate();
 

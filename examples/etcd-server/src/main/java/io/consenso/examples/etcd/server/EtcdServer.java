@@ -107,6 +107,7 @@ public final class EtcdServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        services.timeOutCalls();
         servers.forEach(Server::shutdownNow);
     }
 }

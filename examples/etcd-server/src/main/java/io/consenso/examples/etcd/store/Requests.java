@@ -9,10 +9,12 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The rules for requests that do not depend on the state. They are those of etcd with its default limits. */
@@ -92,14 +94,22 @@ public final class Requests {
         return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream());
     }
 
-    /** The keys that a branch may write. It must not put a key twice, or put a key that it deletes. */
-    private record Writes(Set<ByteString> puts, List<KeyRange> deletes) {
+    /**
+     * The keys that a branch may write. It must not put a key twice, or put a key that it deletes.
+     *
+     * @param deletes the ends of ranges that do not overlap, by their first keys
+     */
+    private record Writes(Set<ByteString> puts, NavigableMap<ByteString, ByteString> deletes) {
         static Writes of(List<RequestOp> branch) {
-            Writes all = new Writes(new HashSet<>(), new ArrayList<>());
+            Writes all = new Writes(new HashSet<>(), new TreeMap<>(KeyRange.ORDER));
             branch.stream()
                     .filter(RequestOp::hasRequestDeleteRange)
                     .map(RequestOp::getRequestDeleteRange)
-                    .forEach(delete -> all.deletes.add(new KeyRange(delete.getKey(), delete.getRangeEnd())));
+                    .map(delete -> new KeyRange(delete.getKey(), delete.getRangeEnd()))
+                    // etcd lets a put pass that follows the delete of an open range.
+                    .filter(range -> !range.isOpen() && !range.isEmpty())
+                    .forEach(range -> all.delete(
+                            range.key(), range.isSingle() ? range.key().concat(KeyRange.OPEN) : range.end()));
             branch.stream().filter(RequestOp::hasRequestTxn).forEach(nested -> all.add(nested.getRequestTxn()));
             branch.stream()
                     .filter(RequestOp::hasRequestPut)
@@ -113,14 +123,26 @@ public final class Requests {
             Writes otherwise = of(nested.getFailureList());
             then.puts.addAll(otherwise.puts);
             then.puts.forEach(this::add);
-            deletes.addAll(then.deletes);
-            deletes.addAll(otherwise.deletes);
+            then.deletes.forEach(this::delete);
+            otherwise.deletes.forEach(this::delete);
         }
 
-        /** etcd lets a put pass that follows the delete of an open range. */
+        private void delete(ByteString from, ByteString until) {
+            ByteString first = rangeWith(from).getKey();
+            ByteString end = rangeWith(until).getValue();
+            deletes.subMap(first, end).clear();
+            deletes.put(first, end);
+        }
+
+        /** Returns the deleted range that has this key, or else an empty range at the key. */
+        private Map.Entry<ByteString, ByteString> rangeWith(ByteString key) {
+            Map.Entry<ByteString, ByteString> range = deletes.floorEntry(key);
+            return range != null && KeyRange.ORDER.compare(key, range.getValue()) < 0 ? range : Map.entry(key, key);
+        }
+
         private void add(ByteString key) {
             EtcdError.DUPLICATE_KEY.throwIf(
-                    !puts.add(key) || deletes.stream().anyMatch(range -> !range.isOpen() && range.covers(key)));
+                    !puts.add(key) || !rangeWith(key).getValue().equals(key));
         }
     }
 }

@@ -58,11 +58,7 @@ class EtcdComparisonTest {
         try (Members etcd =
                         new Members(Members.ETCD, 1, directory.resolve("etcd"), PROGRESS, "--unsafe-no-fsync").start();
                 Members ours = new Members(
-                                Members.ours(javaOptions),
-                                1,
-                                directory.resolve("ours"),
-                                PROGRESS,
-                                "--engine=" + engine)
+                                Members.ours(javaOptions), 1, directory.resolve("ours"), PROGRESS, "--engine=" + engine)
                         .start();
                 Comparison both = new Comparison(ours.builder(0), etcd.builder(0), random)) {
             try {

@@ -28,7 +28,10 @@ class BatchesTest {
             1, thread -> counting(NioIoHandler.newFactory().newHandler(thread)));
     private final SimulatedEtcd etcd = new SimulatedEtcd(Protocol.RAFT, 1, 1).start(options -> options);
     private final Batches batches = new Batches(
-            etcd.cluster.replica(etcd.cluster.awaitLeader(Duration.ofSeconds(10))).orElseThrow(), loop);
+            etcd.cluster
+                    .replica(etcd.cluster.awaitLeader(Duration.ofSeconds(10)))
+                    .orElseThrow(),
+            loop);
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
     @AfterEach

@@ -35,8 +35,8 @@ class UnaryCallTest {
     void theLoopDoesNotWaitForAResponseThatIsBeingEncoded() {
         Wire wire = new Wire();
         Call<RangeRequest, RangeResponse> call = call(wire, write(10));
-        wire.whileEncoding = () ->
-                assertThat(CompletableFuture.runAsync(call::onCancel)).succeedsWithin(Duration.ofSeconds(20));
+        wire.whileEncoding =
+                () -> assertThat(CompletableFuture.runAsync(call::onCancel)).succeedsWithin(Duration.ofSeconds(20));
 
         call.onMessage(REQUEST);
 
@@ -47,7 +47,8 @@ class UnaryCallTest {
     @Test
     void unreadResponsesLeaveRoomForSmallerOnes() {
         for (int i = 0; i < 20; i++) {
-            assertThat(unread(read(100)).status).hasToString((i < 9 ? Status.OK : EtcdError.RESPONSE_TOO_LARGE.status()).toString());
+            assertThat(unread(read(100)).status)
+                    .hasToString((i < 9 ? Status.OK : EtcdError.RESPONSE_TOO_LARGE.status()).toString());
         }
 
         assertThat(left).hasValue(100_000);

@@ -45,6 +45,21 @@ class EtcdStoreTest {
     private static final ByteString B = text("b");
 
     @Test
+    void aLargeDeleteHidesAllItsKeysBeforeItHasMarkedThem(@TempDir Path directory) throws IOException {
+        try (BareStore store = new BareStore(directory)) {
+            store.apply(putMany("k", 1_050, 0));
+
+            store.apply(delete(FIRST_KEY, KeyRange.OPEN));
+
+            assertThat(store.read(Commands::hasUnfinishedDeletion)).isTrue();
+            store.inspect(view -> {
+                assertThat(keys(view, FIRST_KEY, 0)).isEmpty();
+                assertThat(keys(view, FIRST_KEY, 2)).hasSize(1_050);
+            });
+        }
+    }
+
+    @Test
     void afterARestoreTheRevisionJumpsAndThePastIsRemoved(@TempDir Path directory) throws IOException {
         try (BareStore store = new BareStore(directory)) {
             Stream.of(put(A, "1", 0), put(A, "2", 0), put(B, "3", 0), delete(B, ByteString.EMPTY))

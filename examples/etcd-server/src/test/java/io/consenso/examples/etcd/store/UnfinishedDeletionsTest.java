@@ -42,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class UnfinishedDeletionsTest {
     private static final int BALLAST = 1_000;
+    private static final int PUT = 0;
+    private static final int DELETE = 15;
     private static final ByteString FIRST_OF_FEW = text("a");
 
     private final Set<String> seen = new TreeSet<>();
@@ -50,7 +52,7 @@ class UnfinishedDeletionsTest {
     @Tag("process")
     void theStoreEqualsAModel(@TempDir Path directory) throws IOException {
         run(directory, Long.getLong("consenso.seed", 1), 3, 25);
-        assertThat(seen).contains("put", "chore");
+        assertThat(seen).contains("put", "delete", "chore");
     }
 
     @Test
@@ -70,6 +72,9 @@ class UnfinishedDeletionsTest {
                 run.deleteMany(round % 2 == 0);
                 if (round == 0) {
                     run.restart();
+                    // With some seeds, the timer finishes each deletion before these are drawn.
+                    run.step(PUT);
+                    run.step(DELETE);
                 }
                 for (int step = 0; step < steps; step++) {
                     run.step();
@@ -119,18 +124,21 @@ class UnfinishedDeletionsTest {
         }
 
         void step() throws IOException {
+            step(random.nextInt(40));
+        }
+
+        void step(int kind) throws IOException {
             boolean wasUnfinished = isUnfinished();
-            String done = act();
+            String done = act(kind);
             if (wasUnfinished) {
                 seen.add(done);
             }
             compareKeys();
         }
 
-        private String act() throws IOException {
-            int kind = random.nextInt(40);
+        private String act(int kind) throws IOException {
             long lease = 1L + random.nextInt(2);
-            if (kind < 15) {
+            if (kind < DELETE) {
                 apply(transaction(List.of(somePut())));
                 return "put";
             } else if (kind < 21) {

@@ -138,6 +138,8 @@ final class EtcdTrial {
         for (String key : List.of("k/a/0", "k/b/0", "k/a/1")) {
             etcd.call(cluster.peer(1), put(key, "last"));
         }
+        // Progress tells the revision of a member, so each must have the last write, also if no watch waits for it.
+        cluster.peers().forEach(peer -> etcd.call(peer, range("k/a/1", 0)));
         for (Watching watcher : watchers) {
             watcher.client.awaitAll();
             watcher.client.requestProgress();
