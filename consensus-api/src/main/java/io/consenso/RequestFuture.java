@@ -32,6 +32,11 @@ public class RequestFuture<T> extends CompletableFuture<T> {
         }
     }
 
+    /** Returns whether {@link #markAsOfLibrary} was called. Unlike the note of callbacks, this is reliable. */
+    public static boolean isOfLibrary(CompletableFuture<?> future) {
+        return future instanceof RequestFuture<?> request && request.isOfLibrary;
+    }
+
     /** Adds a callback of the library, which never blocks. Call it before the application gets the future. */
     public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
         boolean hadNone = future instanceof RequestFuture<?> request && !request.hasCallbacks;

@@ -29,6 +29,7 @@ import io.consenso.Status;
 import io.consenso.ViewableState;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.EngineFactory;
+import io.consenso.internal.calls.Leases;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Host;
@@ -60,6 +61,11 @@ import org.jspecify.annotations.Nullable;
  * callbacks of checkpoints, and listeners run on other threads. So do the queries of a {@link ViewableState} and their
  * callbacks, several at a time.
  *
+ * <p><b>Leases.</b> A replica of the coordination service or of ShedLock must apply renewals in time. So its callbacks
+ * run on other threads, and it waits for them only until they have held up its work for 100 ms. From then on they can
+ * overlap with the state machine and with each other. They are no {@linkplain #batch batches}, and {@link #close()} waits
+ * for them as for listeners.
+ *
  * <p><b>If your code blocks</b>, heartbeats, elections, log writes and other groups continue. Every command and query
  * completes within 300 ms after its deadline, even if the state machine or up to 255 callbacks never return. With more,
  * new requests fail at once, and only futures without callbacks keep their deadlines.
@@ -75,6 +81,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
 
     static {
         ReplicaFigures.findWith(replica -> ((Replica) replica).running.figures());
+        Leases.declareWith(replica -> ((Replica) replica).running.keepLeases());
     }
 
     Replica(Node node, String group, RunningReplica running) {

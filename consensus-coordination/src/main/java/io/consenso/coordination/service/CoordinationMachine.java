@@ -39,6 +39,7 @@ import io.consenso.coordination.service.proto.QueueReply;
 import io.consenso.coordination.service.proto.Refusal;
 import io.consenso.coordination.service.proto.RequestPlace;
 import io.consenso.coordination.service.proto.StateEnd;
+import io.consenso.internal.calls.Leases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -88,9 +89,15 @@ public final class CoordinationMachine implements StateMachine {
         return ++sequence;
     }
 
-    /** Offers an {@link EffectSource} without effects, so that an outvoted replica halts by default. */
+    /**
+     * Offers an {@link EffectSource} without effects, so that an outvoted replica halts by default. Also tells the replica
+     * that it renews leases.
+     */
     @Override
     public <T> Optional<T> feature(Class<T> type) {
+        if (type == Leases.class) {
+            return Optional.of(type.cast(Leases.FEATURE));
+        }
         EffectSource source = effects -> {};
         return type == EffectSource.class ? Optional.of(type.cast(source)) : StateMachine.super.feature(type);
     }

@@ -5,6 +5,7 @@ package io.consenso.shedlock;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
+import io.consenso.internal.calls.Leases;
 import io.consenso.shedlock.LockReply.Outcome;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -14,6 +15,7 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,12 @@ public final class ShedLockMachine implements StateMachine {
 
     /** Creates a state without locks. */
     public ShedLockMachine() {}
+
+    /** Tells the replica that it renews leases, so that no callback holds up an extension. */
+    @Override
+    public <T> Optional<T> feature(Class<T> type) {
+        return type == Leases.class ? Optional.of(type.cast(Leases.FEATURE)) : StateMachine.super.feature(type);
+    }
 
     @Override
     public Bytes apply(Command command) {

@@ -7,8 +7,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.Command;
 import io.consenso.GroupCalls;
 import io.consenso.PeerId;
+import io.consenso.StateMachine;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.raft.Raft;
@@ -16,6 +18,8 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
@@ -32,14 +36,38 @@ class FullQueueTest {
     private static final int PENDING_MAX = 2;
 
     private final Simulation simulation = new Simulation(1);
-    private final SimulatedCluster<ShedLockMachine> cluster = SimulatedCluster.of(
-                    simulation, Raft.engine(), 3, ShedLockMachine::new)
+    private final SimulatedCluster<Hidden> cluster = SimulatedCluster.of(simulation, Raft.engine(), 3, Hidden::new)
             .options(ReplicaOptions.builder()
                     .servesClients(true)
                     .pendingMax(PENDING_MAX, 1 << 20)
                     .build())
             .start();
     private final PeerId leader = cluster.awaitLeader(LIMIT);
+
+    /** Hides the features of the machine, so that a callback can block its replica. */
+    private static final class Hidden implements StateMachine {
+        private final ShedLockMachine machine = new ShedLockMachine();
+
+        @Override
+        public Bytes apply(Command command) {
+            return machine.apply(command);
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return machine.query(query);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return machine.snapshot();
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            machine.restore(in);
+        }
+    }
 
     @AfterEach
     void close() {

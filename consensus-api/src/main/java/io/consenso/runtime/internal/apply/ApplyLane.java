@@ -10,6 +10,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.internal.calls.Leases;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.digest.Replay;
 import io.consenso.runtime.internal.digest.Trust;
@@ -18,6 +19,7 @@ import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Histogram;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.ReplicaHost;
+import io.consenso.runtime.internal.request.CallbackTurns;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.request.ReplyMemory;
@@ -149,6 +151,14 @@ public final class ApplyLane {
                 this::mayCapture,
                 outcomes::awaitsSeal);
         installation = new Installation(context, lane, position, capture, features, new FromInstallation());
+        if (machine.feature(Leases.class).isPresent()) {
+            keepLeases();
+        }
+    }
+
+    /** Limits the wait for callbacks from now on; see {@link CallbackTurns}. Any thread. */
+    public void keepLeases() {
+        requests.completeIn(new CallbackTurns(context, lane, position::index, () -> committed));
     }
 
     private boolean mayCapture() {

@@ -8,6 +8,7 @@ import io.consenso.DiskState;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.CallbackTurns;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.spi.Host;
@@ -103,10 +104,15 @@ final class QueryRunner {
         try {
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            fail(read, t);
+            failInTurn(read, t);
             return;
         }
-        complete(read, reply);
+        CallbackTurns turns = requests.turnsFor(read);
+        if (turns == null) {
+            complete(read, reply);
+        } else {
+            turns.complete(read.future(), () -> complete(read, reply));
+        }
     }
 
     private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
@@ -114,7 +120,16 @@ final class QueryRunner {
             lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
         } catch (Throwable t) {
             reads.leave(read);
-            fail(read, t);
+            failInTurn(read, t);
+        }
+    }
+
+    private void failInTurn(Reads.Read read, Throwable thrown) {
+        CallbackTurns turns = requests.turnsFor(read);
+        if (turns == null) {
+            fail(read, thrown);
+        } else {
+            turns.complete(read.future(), () -> fail(read, thrown));
         }
     }
 

@@ -13,6 +13,7 @@ import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
+import io.consenso.internal.calls.Leases;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
@@ -39,6 +40,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<EffectSource> source;
     private final Optional<MigratingState> migrating;
     private final Optional<MetricSource> metrics;
+    private final Optional<Leases> leases;
     private volatile Optional<ReservedRows> reserved = Optional.empty();
     private long changes;
 
@@ -49,6 +51,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
         source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
         migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
         metrics = find(MetricSource.class);
+        leases = find(Leases.class);
     }
 
     private <T> Optional<T> find(Class<T> type) {
@@ -57,7 +60,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     /** The state is asked only once, so its features do not change. The {@link ReservedRows} are those of its open files. */
     public <T> Optional<T> feature(Class<T> type) {
-        return Stream.of(disk, views, source, migrating, metrics, reserved)
+        return Stream.of(disk, views, source, migrating, metrics, leases, reserved)
                 .<Object>flatMap(Optional::stream)
                 .filter(type::isInstance)
                 .map(type::cast)

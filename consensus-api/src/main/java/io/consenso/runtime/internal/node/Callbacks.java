@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs application code that does not run on the apply lane: listeners, and actions on futures that fail. This code may
- * block, throw or call the replica without delaying anything else.
+ * Runs application code that does not run on the apply lane: listeners, actions on futures that fail, and all actions
+ * if the replica renews leases. This code may block, throw or call the replica without delaying anything else.
  *
  * <p>Listeners receive one event at a time on a separate lane. {@link CompletionLanes} complete the futures.
  */

@@ -81,7 +81,8 @@ final class CompletionLanes {
         hasUnexamined = true;
         if (active == null && busy < LANES_MAX) {
             Worker worker = addWorker();
-            worker.lane.execute(worker);
+            // Not on a borrowed thread: the caller may wait for the action.
+            worker.lane.defer(worker);
         }
         watch();
         return true;

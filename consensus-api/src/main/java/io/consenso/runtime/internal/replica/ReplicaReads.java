@@ -10,7 +10,6 @@ import io.consenso.GroupPosition;
 import io.consenso.MappedFuture;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
-import io.consenso.RequestFuture;
 import io.consenso.StateView;
 import io.consenso.WaitingTimer;
 import io.consenso.runtime.internal.apply.ApplyLane;
@@ -71,7 +70,7 @@ final class ReplicaReads {
             @Nullable Runnable remoteCheck,
             @Nullable Function<StateView, Bytes> function,
             @Nullable Runnable atBarrier) {
-        CompletableFuture<Bytes> future = new RequestFuture<>();
+        CompletableFuture<Bytes> future = requests.newFuture();
         try {
             kind.requireServes(context.self(), leader);
             if (mode.history().isPresent()) {

@@ -16,7 +16,6 @@ import io.consenso.Membership;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
-import io.consenso.RequestFuture;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Standing;
@@ -90,8 +89,13 @@ public final class RunningReplica implements ServedReplica {
         return figures;
     }
 
+    /** Limits the wait for callbacks from now on, because this replica renews leases. */
+    public void keepLeases() {
+        Surroundings.runOnPlatformThread(context.host(), apply::keepLeases);
+    }
+
     public CompletableFuture<Bytes> propose(Bytes command) {
-        CompletableFuture<Bytes> future = new RequestFuture<>();
+        CompletableFuture<Bytes> future = requests.newFuture();
         try {
             setup.kind().requireServes(context.self(), leader);
             if (command.length() > context.options().commandBytesMax()) {

@@ -3,6 +3,8 @@
 package io.consenso.runtime.internal.request;
 
 import io.consenso.Bytes;
+import io.consenso.RequestFuture;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
@@ -30,6 +32,7 @@ public final class LocalRequests {
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
     private final Consumer<Wake> loop;
+    private volatile @Nullable CallbackTurns turns;
 
     /** Whether and how the loop lane must run for a new request. */
     public enum Wake {
@@ -121,6 +124,30 @@ public final class LocalRequests {
     /** Returns the sessions of the remote clients that send their commands to this replica. */
     public RemoteSessions remote() {
         return remote;
+    }
+
+    /** Keeps the callbacks of the application off the apply lane from now on. Later calls have no effect. */
+    public synchronized void completeIn(CallbackTurns limited) {
+        if (turns == null) {
+            proposals.completeIn(limited);
+            turns = limited;
+        }
+    }
+
+    /** Returns what must complete the future of this query for the apply lane, or null if that lane does it. */
+    public @Nullable CallbackTurns turnsFor(Reads.Read read) {
+        CallbackTurns limited = turns;
+        return limited == null || read.isRemote() || RequestFuture.isOfLibrary(read.future()) ? null : limited;
+    }
+
+    /** Returns the future for a request of the calling thread. */
+    public CompletableFuture<Bytes> newFuture() {
+        CompletableFuture<Bytes> future = new RequestFuture<>();
+        if (turns != null && LibraryCalls.isInside()) {
+            // The reply may come before the call returns, and must keep its place among those of the library.
+            RequestFuture.markAsOfLibrary(future);
+        }
+        return future;
     }
 
     public void propose(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.request;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.RequestFuture;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.internal.metrics.SampledLatency;
@@ -74,6 +75,9 @@ public final class Proposals {
     private Optional<ConsensusException.Halted> closed = Optional.empty();
     private volatile @Nullable Answers answering;
 
+    /** Null unless this replica renews leases. */
+    private volatile @Nullable CallbackTurns turns;
+
     private LongConsumer sampled = deadlineNanos -> {};
 
     Proposals(int countMax, long bytesMax, MemoryBudget budget, Callbacks callbacks) {
@@ -87,6 +91,11 @@ public final class Proposals {
     /** Passes the deadline of some commands to the listener when they are answered. Call it before the first one. */
     void onSample(LongConsumer listener) {
         sampled = listener;
+    }
+
+    /** Keeps the callbacks of the application off the apply lane from now on. */
+    void completeIn(CallbackTurns limited) {
+        turns = limited;
     }
 
     private static final class Pending {
@@ -129,6 +138,20 @@ public final class Proposals {
             } finally {
                 watch.leave();
             }
+        }
+
+        private void complete(CallbackTurns turns) {
+            List<CallbackTurns.Completion> ofApplication = new ArrayList<>(0);
+            for (int i = 0; i < commands.size(); i++) {
+                CompletableFuture<Bytes> future = commands.get(i).future;
+                Reply reply = replies.get(i);
+                if (RequestFuture.isOfLibrary(future)) {
+                    reply.complete(future);
+                } else {
+                    ofApplication.add(new CallbackTurns.Completion(future, () -> reply.complete(future)));
+                }
+            }
+            turns.complete(ofApplication);
         }
     }
 
@@ -384,7 +407,12 @@ public final class Proposals {
                 break;
             }
         }
-        answers.complete(watch);
+        CallbackTurns limited = turns;
+        if (limited == null) {
+            answers.complete(watch);
+        } else {
+            answers.complete(limited);
+        }
         answering = null;
     }
 

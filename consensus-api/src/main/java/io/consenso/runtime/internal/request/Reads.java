@@ -200,7 +200,7 @@ public final class Reads {
             return hasOwnDeadline ? RunningQuery.run(future, () -> reader.apply(view)) : reader.apply(view);
         }
 
-        private boolean isRemote() {
+        boolean isRemote() {
             return remoteCheck != null;
         }
 
