@@ -723,6 +723,22 @@
       </build>
     </profile>
     <profile>
+      <!-- For .ci/run, which asks for the class path of the analysis. -->
+      <id>analysers</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>newer-jdk</id>
       <activation>
         <jdk>[21,)</jdk>
