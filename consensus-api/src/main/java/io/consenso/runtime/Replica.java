@@ -62,9 +62,9 @@ import org.jspecify.annotations.Nullable;
  * callbacks, several at a time.
  *
  * <p><b>Leases.</b> A replica of the coordination service or of ShedLock must apply renewals in time. So its callbacks
- * run on other threads, and it waits for them only until they have held up its work for 100 ms. From then on they can
- * overlap with the state machine and with each other. They are no {@linkplain #batch batches}, and {@link #close()} waits
- * for them as for listeners.
+ * run on other threads, and it waits for them only until they have together held up its work for 100 ms. From then on they
+ * can overlap with the state machine and with each other, and {@link #close()} waits for them as for listeners. If
+ * {@link ReplicaOptions.Builder#pendingMax} replies wait behind them, new requests fail at once.
  *
  * <p><b>If your code blocks</b>, heartbeats, elections, log writes and other groups continue. Every command and query
  * completes within 300 ms after its deadline, even if the state machine or up to 255 callbacks never return. With more,

@@ -134,7 +134,7 @@ public final class ApplyLane {
         queries = new QueryRunner(context, machine, features.views(), requests, this::isEnding, events::fault);
         this.tail = tail;
         this.requests = requests;
-        tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped);
+        tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped, queries::deliver);
         applyingCommitted = tasks.timed(this::applyCommitted);
         leaderWork = new LeaderWork(machine, applier, features.migrations(), position, this::fail);
         this.events = events;
@@ -158,7 +158,7 @@ public final class ApplyLane {
 
     /** Limits the wait for callbacks from now on; see {@link CallbackTurns}. Any thread. */
     public void keepLeases() {
-        requests.completeIn(new CallbackTurns(context, lane, position::index, () -> committed));
+        requests.proposals().completeIn(new CallbackTurns(context, requests, lane, position::index, () -> committed));
     }
 
     private boolean mayCapture() {
@@ -272,7 +272,7 @@ public final class ApplyLane {
     public void serve(long atIndex, List<Reads.Read> granted) {
         tasks.handOver(() -> {
             queries.add(atIndex, granted);
-            serveGranted();
+            answerGranted();
         });
     }
 
@@ -484,6 +484,11 @@ public final class ApplyLane {
     }
 
     private void serveGranted() {
+        answerGranted();
+        queries.deliver();
+    }
+
+    private void answerGranted() {
         if (mayRead()) {
             queries.serveUpTo(position.index());
         }

@@ -14,6 +14,7 @@ final class ApplyTasks {
     private final Host host;
     private final ReplicaHost.HaltingLane lane;
     private final Runnable afterHandedOver;
+    private final Runnable afterLast;
     private final Runnable runningHandedOver;
     private final Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
 
@@ -26,11 +27,15 @@ final class ApplyTasks {
     private volatile long busySinceNanos = Long.MAX_VALUE;
     private volatile boolean isClosed;
 
-    /** @param afterHandedOver runs after each task of {@link #handOver} */
-    ApplyTasks(Host host, ReplicaHost.HaltingLane lane, Runnable afterHandedOver) {
+    /**
+     * @param afterHandedOver runs after each task of {@link #handOver}
+     * @param afterLast runs when no such task is left
+     */
+    ApplyTasks(Host host, ReplicaHost.HaltingLane lane, Runnable afterHandedOver, Runnable afterLast) {
         this.host = host;
         this.lane = lane;
         this.afterHandedOver = afterHandedOver;
+        this.afterLast = afterLast;
         runningHandedOver = timed(this::runHandedOver);
     }
 
@@ -82,6 +87,7 @@ final class ApplyTasks {
             task.run();
             afterHandedOver.run();
         }
+        afterLast.run();
     }
 
     /** Notes that the task in progress does not call the state machine, so its duration says nothing about the next. */

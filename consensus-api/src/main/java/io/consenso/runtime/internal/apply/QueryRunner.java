@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,8 @@ final class QueryRunner {
     private final BooleanSupplier isEnding;
     private final Consumer<Throwable> fault;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
+    private final BiConsumer<Reads.Read, Bytes> completing = this::complete;
+    private final BiConsumer<Reads.Read, Throwable> failing = this::fail;
 
     private record Granted(long atIndex, List<Reads.Read> queries) implements Comparable<Granted> {
         @Override
@@ -74,7 +77,7 @@ final class QueryRunner {
         granted.add(new Granted(atIndex, queries));
     }
 
-    /** Answers the queries that wait for this index or a lower one. */
+    /** Answers the queries that wait for this index or a lower one. Call {@link #deliver} afterwards. */
     void serveUpTo(long appliedIndex) {
         while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {
             List<Reads.Read> queries = granted.remove().queries();
@@ -86,7 +89,19 @@ final class QueryRunner {
         }
     }
 
+    /** Completes the futures whose answers wait for a turn of the callbacks. */
+    void deliver() {
+        CallbackTurns turns = requests.turns();
+        if (turns != null) {
+            turns.run();
+        }
+    }
+
     private void answer(Reads.Read read, long appliedIndex) {
+        CallbackTurns turns = requests.turns();
+        if (turns != null) {
+            turns.runIfDue();
+        }
         if (isEnding.getAsBoolean()) {
             refuse(read);
         } else if (read.future().isDone()) {
@@ -104,15 +119,10 @@ final class QueryRunner {
         try {
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            failInTurn(read, t);
+            inTurn(read, t, failing);
             return;
         }
-        CallbackTurns turns = requests.turnsFor(read);
-        if (turns == null) {
-            complete(read, reply);
-        } else {
-            turns.complete(read.future(), () -> complete(read, reply));
-        }
+        inTurn(read, reply, completing);
     }
 
     private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
@@ -120,16 +130,17 @@ final class QueryRunner {
             lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
         } catch (Throwable t) {
             reads.leave(read);
-            failInTurn(read, t);
+            inTurn(read, t, failing);
         }
     }
 
-    private void failInTurn(Reads.Read read, Throwable thrown) {
-        CallbackTurns turns = requests.turnsFor(read);
-        if (turns == null) {
-            fail(read, thrown);
+    /** Allocates nothing unless the replica renews leases. */
+    private <T> void inTurn(Reads.Read read, T outcome, BiConsumer<Reads.Read, T> ending) {
+        CallbackTurns turns = requests.turns();
+        if (turns == null || !read.isOfApplication()) {
+            ending.accept(read, outcome);
         } else {
-            turns.complete(read.future(), () -> fail(read, thrown));
+            turns.add(read.future(), () -> ending.accept(read, outcome));
         }
     }
 

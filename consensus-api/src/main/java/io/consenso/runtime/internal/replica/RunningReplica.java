@@ -91,7 +91,7 @@ public final class RunningReplica implements ServedReplica {
 
     /** Limits the wait for callbacks from now on, because this replica renews leases. */
     public void keepLeases() {
-        Surroundings.runOnPlatformThread(context.host(), apply::keepLeases);
+        apply.keepLeases();
     }
 
     public CompletableFuture<Bytes> propose(Bytes command) {

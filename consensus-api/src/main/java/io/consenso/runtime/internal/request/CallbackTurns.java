@@ -2,20 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.request;
 
+import io.consenso.ConsensusException;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes the futures of the application on a replica that renews leases. Their callbacks run on the lanes of {@link
- * Callbacks} while the apply lane waits, so they take turns with the state machine as on any other replica. But the apply
- * lane waits at most 100 ms in a round, and then goes on beside them. Apply lane only.
+ * Callbacks} while the apply lane waits, so they take turns with the state machine as on any other replica. But when they
+ * have run for 100 ms in a round, the apply lane goes on beside them. Apply lane only, unless noted.
  *
  * <p>A round ends when the lane has done all work that was waiting at its start: the committed entries, and the other
  * tasks. So callbacks delay a renewal by at most two rounds, whether one blocks or many are slow.
@@ -23,41 +26,96 @@ import java.util.function.LongSupplier;
 public final class CallbackTurns {
     private static final long ROUND_NANOS = Duration.ofMillis(100).toNanos();
 
+    /** The lane waits in steps, and no step counts for more than this. So a pause of the process does not end a round. */
+    private static final long STEP_NANOS = Duration.ofMillis(10).toNanos();
+
+    /** The wait for a thread counts less, because no callback causes it. It must count, because all lanes may block. */
+    private static final int THREAD_WAIT_DIVISOR = 5;
+
+    /** Actions that are added within this time share a turn. A change of threads costs much more than a quick query. */
+    private static final long GATHER_NANOS = Duration.ofMillis(1).toNanos();
+
     private final Host host;
     private final Callbacks callbacks;
+    private final LocalRequests requests;
     private final Host.Lane lane;
     private final LongSupplier applied;
     private final LongSupplier committed;
+    private final int lateMax;
+
+    /** The actions for which the lane has not waited, and that have not begun. */
+    private final AtomicInteger late = new AtomicInteger();
+
+    private @Nullable Turn gathered;
+    private volatile @Nullable Turn awaited;
     private long leftNanos;
     private long roundEndIndex;
     private boolean hasEarlierTasks;
 
-    /** An action that completes this future. */
-    record Completion(CompletableFuture<?> future, Runnable action) {}
+    private record Completion(CompletableFuture<?> future, Runnable action) {}
 
     /** @param lane the apply lane */
-    public CallbackTurns(ReplicaContext context, Host.Lane lane, LongSupplier applied, LongSupplier committed) {
+    public CallbackTurns(
+            ReplicaContext context,
+            LocalRequests requests,
+            Host.Lane lane,
+            LongSupplier applied,
+            LongSupplier committed) {
         host = context.host();
         callbacks = context.callbacks();
+        lateMax = context.options().pendingCommandsMax();
+        this.requests = requests;
         this.lane = lane;
         this.applied = applied;
         this.committed = committed;
     }
 
-    /** Runs the action that completes this future. */
-    public void complete(CompletableFuture<?> future, Runnable action) {
-        complete(List.of(new Completion(future, action)));
+    /** Adds the action that completes this future. Call {@link #run} before the state changes or the task ends. */
+    public void add(CompletableFuture<?> future, Runnable action) {
+        if (gathered == null) {
+            gathered = new Turn(host.nanoTime());
+        }
+        gathered.completions.add(new Completion(future, action));
     }
 
-    /** Runs the actions in order. They share one change of threads. */
-    void complete(List<Completion> completions) {
-        if (completions.isEmpty()) {
+    /** Runs the added actions if the first has waited for others long enough. */
+    public void runIfDue() {
+        if (gathered != null && host.nanoTime() - gathered.createdNanos >= GATHER_NANOS) {
+            run();
+        }
+    }
+
+    /** Runs the added actions in order. */
+    public void run() {
+        Turn turn = gathered;
+        if (turn == null) {
             return;
         }
+        gathered = null;
         beginRoundIfDue();
-        int begun = leftNanos > 0 ? runAndWait(completions) : 0;
-        for (Completion late : completions.subList(begun, completions.size())) {
-            callbacks.complete(late.future(), late.action());
+        if (leftNanos > 0) {
+            requests.batch(() -> await(turn));
+        }
+        for (Completion rest : turn.takeRest()) {
+            late.incrementAndGet();
+            callbacks.complete(rest.future(), () -> {
+                late.decrementAndGet();
+                rest.action().run();
+            });
+        }
+    }
+
+    /** Returns whether the apply lane waits for the calling thread, which is then part of its batch. Any thread. */
+    boolean isCallerAwaited() {
+        Turn turn = awaited;
+        return turn != null && Thread.currentThread().equals(turn.thread);
+    }
+
+    /** Throws if too many replies wait for the callbacks of earlier ones. No other limit counts them. Any thread. */
+    void requireRoom() {
+        int count = late.get();
+        if (count >= lateMax) {
+            throw new ConsensusException.Overloaded(count + " replies wait for slow callbacks on this replica");
         }
     }
 
@@ -70,20 +128,61 @@ public final class CallbackTurns {
         }
     }
 
-    /** Returns how many of the actions have begun in time. The others are left to the caller. */
-    private int runAndWait(List<Completion> completions) {
-        int count = completions.size();
-        AtomicInteger next = new AtomicInteger();
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        long start = host.nanoTime();
-        callbacks.complete(() -> {
-            for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {
+    private void await(Turn turn) {
+        awaited = turn;
+        try {
+            long from = host.nanoTime();
+            callbacks.complete(turn);
+            do {
+                host.awaitUninterruptibly(turn.ended, STEP_NANOS);
+                long to = host.nanoTime();
+                long waited = Math.min(to - from, STEP_NANOS);
+                // Late actions are ahead of the turn, so callbacks run.
+                long ran = late.get() > 0 ? waited : Math.min(waited, turn.ranBetween(from, to));
+                leftNanos -= ran + (waited - ran) / THREAD_WAIT_DIVISOR;
+                from = to;
+            } while (leftNanos > 0 && !turn.ended.isDone());
+        } finally {
+            awaited = null;
+        }
+    }
+
+    /** Actions that share one change of threads. */
+    private final class Turn implements Runnable {
+        private final long createdNanos;
+        private final List<Completion> completions = new ArrayList<>();
+        private final AtomicInteger next = new AtomicInteger();
+        private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        private volatile @Nullable Thread thread;
+        private volatile long beganNanos = Long.MAX_VALUE;
+        private volatile long endedNanos = Long.MAX_VALUE;
+
+        Turn(long createdNanos) {
+            this.createdNanos = createdNanos;
+        }
+
+        @Override
+        public void run() {
+            thread = Thread.currentThread();
+            beganNanos = host.nanoTime();
+            for (int i = next.getAndIncrement(); i < completions.size(); i = next.getAndIncrement()) {
                 Surroundings.isolate(completions.get(i).action()::run);
             }
+            endedNanos = host.nanoTime();
+            thread = null;
             ended.complete(true);
-        });
-        host.awaitUninterruptibly(ended, leftNanos);
-        leftNanos -= host.nanoTime() - start;
-        return Math.min(count, next.getAndSet(count));
+        }
+
+        long ranBetween(long fromNanos, long toNanos) {
+            long start = Math.max(fromNanos, beganNanos);
+            long end = Math.min(toNanos, endedNanos);
+            return start < end ? end - start : 0;
+        }
+
+        /** Returns the actions that have not begun. The turn does not begin them any more. */
+        List<Completion> takeRest() {
+            int count = completions.size();
+            return completions.subList(Math.min(count, next.getAndSet(count)), count);
+        }
     }
 }

@@ -32,7 +32,6 @@ public final class LocalRequests {
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
     private final Consumer<Wake> loop;
-    private volatile @Nullable CallbackTurns turns;
 
     /** Whether and how the loop lane must run for a new request. */
     public enum Wake {
@@ -126,24 +125,15 @@ public final class LocalRequests {
         return remote;
     }
 
-    /** Keeps the callbacks of the application off the apply lane from now on. Later calls have no effect. */
-    public synchronized void completeIn(CallbackTurns limited) {
-        if (turns == null) {
-            proposals.completeIn(limited);
-            turns = limited;
-        }
-    }
-
-    /** Returns what must complete the future of this query for the apply lane, or null if that lane does it. */
-    public @Nullable CallbackTurns turnsFor(Reads.Read read) {
-        CallbackTurns limited = turns;
-        return limited == null || read.isRemote() || RequestFuture.isOfLibrary(read.future()) ? null : limited;
+    /** Returns what completes the futures of the application for the apply lane. Null unless this replica renews leases. */
+    public @Nullable CallbackTurns turns() {
+        return proposals.turns();
     }
 
     /** Returns the future for a request of the calling thread. */
     public CompletableFuture<Bytes> newFuture() {
         CompletableFuture<Bytes> future = new RequestFuture<>();
-        if (turns != null && LibraryCalls.isInside()) {
+        if (turns() != null && LibraryCalls.isInside()) {
             // The reply may come before the call returns, and must keep its place among those of the library.
             RequestFuture.markAsOfLibrary(future);
         }
@@ -151,17 +141,32 @@ public final class LocalRequests {
     }
 
     public void propose(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {
-        loop.accept(proposals.add(command, future, deadlineNanos, isBatch()));
+        requireRoom(!RequestFuture.isOfLibrary(future));
+        announce(proposals.add(command, future, deadlineNanos, isBatch()));
     }
 
     /** Submits a query that needs a read index. */
     public void query(Reads.Read read) {
-        loop.accept(reads.add(read, isBatch()));
+        requireRoom(read.isOfApplication());
+        announce(reads.add(read, isBatch()));
     }
 
     /** Submits a query that needs no read index. The loop lane only checks its deadline. */
     public void queryLocally(Reads.Read read) {
+        requireRoom(read.isOfApplication());
         loop.accept(reads.addLocal(read) ? Wake.NOW : Wake.NONE);
+    }
+
+    private void requireRoom(boolean isOfApplication) {
+        CallbackTurns turns = turns();
+        if (turns != null && isOfApplication) {
+            turns.requireRoom();
+        }
+    }
+
+    /** The apply lane may have ended the batch of a slow callback before the request was added. */
+    private void announce(Wake wake) {
+        loop.accept(wake == Wake.NONE && turns() != null && !isBatch() ? Wake.SOON : wake);
     }
 
     /** Lets the loop lane run without a new request. The run may take the short path. */
@@ -188,9 +193,10 @@ public final class LocalRequests {
         }
     }
 
-    /** Returns whether the calling thread is in a batch, as the callbacks on the apply lane are. */
+    /** Returns whether the calling thread is in a batch, as the callbacks that hold up the apply lane are. */
     public boolean isBatch() {
-        return BATCH.get() == this;
+        CallbackTurns turns = turns();
+        return BATCH.get() == this || (turns != null && turns.isCallerAwaited());
     }
 
     /** Returns this replica's next commands, or a request to open a session if it has none. Loop lane. */

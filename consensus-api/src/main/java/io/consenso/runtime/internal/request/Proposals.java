@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,8 @@ public final class Proposals {
     private final RenewalReserve renewals = new RenewalReserve();
     private final Callbacks callbacks;
     private final BlockedCallbacks.Watch watch;
+
+    private final AtomicReference<@Nullable CallbackTurns> turns = new AtomicReference<>();
 
     /** The distance from {@code head} to {@code tail}, for threads that must not take the lock. */
     private final AtomicInteger count = new AtomicInteger();
@@ -75,9 +78,6 @@ public final class Proposals {
     private Optional<ConsensusException.Halted> closed = Optional.empty();
     private volatile @Nullable Answers answering;
 
-    /** Null unless this replica renews leases. */
-    private volatile @Nullable CallbackTurns turns;
-
     private LongConsumer sampled = deadlineNanos -> {};
 
     Proposals(int countMax, long bytesMax, MemoryBudget budget, Callbacks callbacks) {
@@ -93,9 +93,14 @@ public final class Proposals {
         sampled = listener;
     }
 
-    /** Keeps the callbacks of the application off the apply lane from now on. */
-    void completeIn(CallbackTurns limited) {
-        turns = limited;
+    /** Keeps the callbacks of the application off the apply lane from now on. Later calls have no effect. */
+    public void completeIn(CallbackTurns limited) {
+        turns.compareAndSet(null, limited);
+    }
+
+    @Nullable
+    CallbackTurns turns() {
+        return turns.get();
     }
 
     private static final class Pending {
@@ -141,17 +146,16 @@ public final class Proposals {
         }
 
         private void complete(CallbackTurns turns) {
-            List<CallbackTurns.Completion> ofApplication = new ArrayList<>(0);
             for (int i = 0; i < commands.size(); i++) {
                 CompletableFuture<Bytes> future = commands.get(i).future;
                 Reply reply = replies.get(i);
                 if (RequestFuture.isOfLibrary(future)) {
                     reply.complete(future);
                 } else {
-                    ofApplication.add(new CallbackTurns.Completion(future, () -> reply.complete(future)));
+                    turns.add(future, () -> reply.complete(future));
                 }
             }
-            turns.complete(ofApplication);
+            turns.run();
         }
     }
 
@@ -407,7 +411,7 @@ public final class Proposals {
                 break;
             }
         }
-        CallbackTurns limited = turns;
+        CallbackTurns limited = turns();
         if (limited == null) {
             answers.complete(watch);
         } else {

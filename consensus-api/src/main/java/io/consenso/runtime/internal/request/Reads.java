@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
+import io.consenso.RequestFuture;
 import io.consenso.StateView;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
@@ -200,7 +201,12 @@ public final class Reads {
             return hasOwnDeadline ? RunningQuery.run(future, () -> reader.apply(view)) : reader.apply(view);
         }
 
-        boolean isRemote() {
+        /** Returns whether its future can have callbacks of the application. */
+        public boolean isOfApplication() {
+            return !isRemote() && !RequestFuture.isOfLibrary(future);
+        }
+
+        private boolean isRemote() {
             return remoteCheck != null;
         }
 
