@@ -77,7 +77,12 @@ final class NodeFlags {
     @Option(names = "--trusted-ca-file", description = "Admit only clients with a certificate of these authorities.")
     private Path authorities;
 
-    @Option(names = "--client-cert-auth", arity = "0..1", description = "Refuse to start without --trusted-ca-file.")
+    // Without a fallback value, picocli lets the flag of a switch invert its variable.
+    @Option(
+            names = "--client-cert-auth",
+            arity = "0..1",
+            fallbackValue = "true",
+            description = "Refuse to start without --trusted-ca-file.")
     private boolean checksClients;
 
     @Option(names = "--peer-cert-file", description = "The certificate for peers, with the URI consenso:member:NAME.")
@@ -89,7 +94,11 @@ final class NodeFlags {
     @Option(names = "--peer-trusted-ca-file", description = "The authorities of the peers.")
     private Path peerAuthorities;
 
-    @Option(names = "--peer-client-cert-auth", arity = "0..1", description = "With https, peers are always checked.")
+    @Option(
+            names = "--peer-client-cert-auth",
+            arity = "0..1",
+            fallbackValue = "true",
+            description = "With https, peers are always checked.")
     private boolean checksPeers;
 
     Path data() {

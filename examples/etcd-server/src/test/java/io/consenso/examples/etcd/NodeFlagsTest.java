@@ -130,6 +130,17 @@ class NodeFlagsTest {
     }
 
     @Test
+    void aSwitchThatIsSetByItsFlagAndByItsVariableIsOn() {
+        Map<String, String> environment = Map.of("ETCD_CLIENT_CERT_AUTH", "true", "ETCD_PEER_CLIENT_CERT_AUTH", "true");
+        NodeFlags flags = node(environment, "--client-cert-auth", "--peer-client-cert-auth")
+                .<NodeCommand>getCommand()
+                .flags;
+
+        assertThatThrownBy(flags::clientTls).hasMessageContaining("need https");
+        assertThatThrownBy(flags::network).hasMessageContaining("TLS for peers needs https");
+    }
+
+    @Test
     void leavesTheDirectoryOfEtcdUntouched() throws IOException {
         Files.createDirectories(directory.resolve("a/member/wal"));
 
