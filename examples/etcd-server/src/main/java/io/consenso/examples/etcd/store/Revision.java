@@ -34,6 +34,12 @@ final class Revision extends Keyspace {
     private static final int ROWS_MAX = 1_000;
     private static final int ROW_BYTES_MAX = 2 << 20;
 
+    /** Each read looks at all unfinished deletions. From this number on, a small delete leaves no further one. */
+    private static final int MANY_DELETIONS = 32;
+
+    private static final int SMALL_DELETE_ROWS = 100;
+    private static final int SMALL_DELETE_KEY_BYTES = 256;
+
     /** A constant, because all replicas must refuse the same commands. */
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
 
@@ -100,10 +106,14 @@ final class Revision extends Keyspace {
         for (Iterator<Row> scan = rows.iterator(); scan.hasNext(); count++) {
             Row row = scan.next();
             each.accept(row);
-            if (trySpend(row.key().size())) {
+            if (count > now.size()) {
+                continue;
+            }
+            boolean isSmall = count < SMALL_DELETE_ROWS && row.key().size() <= SMALL_DELETE_KEY_BYTES;
+            if (trySpend(row.key().size()) || (isSmall && deletions.size() >= MANY_DELETIONS)) {
                 now.add(row);
-            } else if (count > 0 && count == now.size()) {
-                // Only one delete of a command comes here. A stored key can be far longer than its request.
+            } else if (count > 0) {
+                // Otherwise the key of the request stays, because a stored key can be far longer.
                 rest.setKey(row.key());
             }
         }

@@ -59,6 +59,29 @@ class EtcdStoreTest {
         }
     }
 
+    /** Each read looks at all unfinished deletions, and each takes a log entry for which watchers wait. */
+    @Test
+    void manySmallDeletesLeaveFewUnfinishedDeletions(@TempDir Path directory) throws IOException {
+        try (BareStore store = new BareStore(directory)) {
+            store.apply(putMany("/", 1_000, 0));
+            store.apply(putMany("k", 400, 0));
+            List<Message> deletes = new ArrayList<>(List.of(delete(text("/"), text("0"))));
+            IntStream.range(0, 100).forEach(i -> deletes.add(delete(text("k" + i), ByteString.EMPTY)));
+            deletes.add(delete(text("k"), text("k4")));
+
+            store.apply(transaction(deletes));
+
+            store.inspect(view -> {
+                assertThat(view.scan(Layout.DELETIONS.all()).count()).isLessThan(40);
+                assertThat(keys(view, FIRST_KEY, 0)).isEmpty();
+            });
+            store.finishChores();
+            store.inspect(view -> assertThat(
+                            new History(view).between(Place.startOf(4), 5).count())
+                    .isEqualTo(1_400));
+        }
+    }
+
     @Test
     void afterARestoreTheRevisionJumpsAndThePastIsRemoved(@TempDir Path directory) throws IOException {
         try (BareStore store = new BareStore(directory)) {
