@@ -34,7 +34,7 @@ import org.rocksdb.ColumnFamilyOptions;
  * The state machine. Its commands are the requests of etcd that write, and its replies their responses. {@link Reads} and
  * {@link History} read its views.
  */
-public final class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes> {
+public class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes> {
     /** The commands and replies. */
     public static final Schema<Message, Bytes, Message, Bytes> SCHEMA = Schema.of(
             new MessageCodec(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the {@link EtcdTrial}. {@code -Dconsenso.seed} sets the first seed, {@code -Dconsenso.seeds} their number, and
- * {@code -Dconsenso.schedule} the faults. With {@code -Dconsenso.files=/dev/shm}, RocksDB does not wait for a disk.
+ * {@code -Dconsenso.schedule} the faults. The files of RocksDB are in {@code /dev/shm}, or in {@code -Dconsenso.files}.
  */
 class EtcdTrialTest {
     /** A series of this length must reach every {@link Case}. */
@@ -39,6 +39,15 @@ class EtcdTrialTest {
             long seed = firstSeed() + engine.word().length();
             assertThat(EtcdTrial.run(engine, seed)).isEqualTo(EtcdTrial.run(engine, seed));
         }
+    }
+
+    /** With this seed, each member writes enough files that RocksDB would compact them while it captures one more. */
+    @Test
+    @Tag("long")
+    void aSeedWithManySnapshotsRepeatsExactly() {
+        assertThat(EtcdTrial.run(Protocol.RAFT, 852))
+                .isEqualTo(EtcdTrial.run(Protocol.RAFT, 852))
+                .isEqualTo(EtcdTrial.run(Protocol.RAFT, 852));
     }
 
     private static void runSeries(Protocol engine) {

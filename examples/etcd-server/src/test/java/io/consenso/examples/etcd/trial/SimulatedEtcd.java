@@ -11,12 +11,15 @@ import io.consenso.examples.etcd.store.EtcdError;
 import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.testkit.simulation.ProcessCrashed;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,11 +27,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.rocksdb.ColumnFamilyOptions;
 
 /** The members of etcd in the simulator, with real stores and watches. An {@link Oracle} checks each answer. */
 public final class SimulatedEtcd implements AutoCloseable {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
     private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    static {
+        // RocksDB syncs real files at each start and snapshot. In memory, that does not wait for a disk.
+        if (System.getProperty("consenso.files") == null && Files.isWritable(Path.of("/dev/shm"))) {
+            System.setProperty("consenso.files", "/dev/shm");
+        }
+    }
 
     /** The simulation. */
     public final Simulation simulation;
@@ -61,7 +72,7 @@ public final class SimulatedEtcd implements AutoCloseable {
     private StateMachine machine(PeerId peer) {
         SimulatedNode node = simulation.node(peer);
         serveWhenStarted(node, node.incarnations());
-        return oracle.observed(new EtcdStore());
+        return oracle.observed(new RepeatableStore());
     }
 
     private void serveWhenStarted(SimulatedNode node, int incarnation) {
@@ -178,5 +189,17 @@ public final class SimulatedEtcd implements AutoCloseable {
     @Override
     public void close() {
         simulation.close();
+    }
+
+    /**
+     * The simulated time of a snapshot depends on its size. A compaction of RocksDB runs on a real thread, so a snapshot
+     * would have the files from before or after it by chance.
+     */
+    private static final class RepeatableStore extends EtcdStore {
+        @Override
+        protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+            super.tuneTable(table, options);
+            options.setDisableAutoCompactions(true);
+        }
     }
 }
