@@ -2,13 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import io.consenso.ForeignText;
 import io.consenso.cli.Arguments;
+import io.consenso.examples.ExampleCommand;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,8 +33,6 @@ import picocli.CommandLine.Command;
 public final class Kv {
     static final int BAD_USAGE = 2;
 
-    private static final int MESSAGE_LENGTH_MAX = 4_000;
-
     private Kv() {}
 
     /** Runs the command line. */
@@ -48,14 +42,13 @@ public final class Kv {
 
     /** Runs the command and returns the exit code. */
     static int execute(String... args) {
-        CommandLine line = Arguments.configure(new CommandLine(new Kv()), TimeUnit.MILLISECONDS);
-        line.setParameterExceptionHandler((e, arguments) -> complain(e, BAD_USAGE));
+        CommandLine line = ExampleCommand.of(new Kv(), TimeUnit.MILLISECONDS);
+        var inOneLine = line.getExecutionExceptionHandler();
         line.setExecutionExceptionHandler((e, command, parsed) -> {
-            if (e instanceof IllegalArgumentException) {
-                return complain(e, BAD_USAGE);
-            } else if (e instanceof IOException) {
-                return complain(e, 1);
+            if (e instanceof IllegalArgumentException || e instanceof IOException) {
+                return inOneLine.handleExecutionException(e, command, parsed);
             }
+            // The commands turn what they expect into these two, so this is a bug. It gets its stack trace.
             throw e;
         });
         if (args.length == 0) {
@@ -63,26 +56,5 @@ public final class Kv {
             return BAD_USAGE;
         }
         return Arguments.execute(line, args);
-    }
-
-    private static int complain(Exception e, int exitCode) {
-        System.err.println("kv: " + ForeignText.line(describe(e), MESSAGE_LENGTH_MAX));
-        return exitCode;
-    }
-
-    /** Returns the message, with the reason if it contains only the path of a file. */
-    static String describe(Exception e) {
-        if (!(e instanceof FileSystemException failure)) {
-            return String.valueOf(e.getMessage());
-        }
-        String reason = failure.getReason();
-        if (failure instanceof AccessDeniedException) {
-            reason = "permission denied";
-        } else if (failure instanceof NoSuchFileException) {
-            reason = "no such file or directory";
-        } else if (failure instanceof FileAlreadyExistsException) {
-            reason = "exists and is not a directory";
-        }
-        return "cannot use " + failure.getFile() + ": " + (reason == null ? failure.toString() : reason);
     }
 }

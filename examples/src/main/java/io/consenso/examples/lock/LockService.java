@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.lock;
 
-import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.cli.Arguments;
+import io.consenso.examples.ExampleCommand;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
@@ -45,11 +45,7 @@ public final class LockService {
 
     /** Runs the command line. */
     public static void main(String[] args) {
-        CommandLine line = Arguments.configure(new CommandLine(new LockService()), TimeUnit.MILLISECONDS);
-        line.setExecutionExceptionHandler((e, command, parsed) -> {
-            System.err.println("lock-service: " + ForeignText.reason(e));
-            return e instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : CommandLine.ExitCode.SOFTWARE;
-        });
+        CommandLine line = ExampleCommand.of(new LockService(), TimeUnit.MILLISECONDS);
         if (args.length == 0) {
             line.usage(System.err);
             System.exit(CommandLine.ExitCode.USAGE);
