@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** As in etcd, a variable such as {@code ETCD_DATA_DIR} stands for a flag, and an empty one does not count. */
+/** As in etcd, a variable such as {@code ETCD_DATA_DIR} sets a flag, and an empty one does not count. */
 final class Variables implements IDefaultValueProvider {
     /** Without these settings, a node would use other data, found another group, or admit more clients. */
     private static final String ESSENTIAL =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator does over the life of a group. The members are named by letters, so "ab" stands for two. */
+/** What an operator does over the life of a group. The members are named by letters, so "ab" means two. */
 @Tag("process")
 @Tag("long")
 class OperationTest {

@@ -34,7 +34,8 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
         call.request(count);
     }
 
-    final boolean hasRoom() {
+    /** Returns whether the client reads the responses. */
+    public final boolean isReady() {
         return call.isReady();
     }
 
@@ -60,14 +61,10 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
 
     /** Ends the call with etcd's error for a failure. */
     public final void fail(Throwable failure) {
-        Status own = Status.fromThrowable(failure);
-        end(
-                own.getCode() == Status.Code.UNIMPLEMENTED
-                        ? own
-                        : EtcdError.of(failure).map(EtcdError::status).orElseGet(() -> {
-                            LOG.warn("{} has failed", call.getMethodDescriptor().getFullMethodName(), failure);
-                            return Status.INTERNAL.withDescription(failure.toString());
-                        }));
+        end(EtcdError.of(failure).map(EtcdError::status).orElseGet(() -> {
+            LOG.warn("{} has failed", call.getMethodDescriptor().getFullMethodName(), failure);
+            return Status.INTERNAL.withDescription(failure.toString());
+        }));
     }
 
     /** Releases what the call holds, when all is sent or the client is gone. */

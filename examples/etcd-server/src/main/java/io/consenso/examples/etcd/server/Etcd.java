@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Turns the requests of etcd into commands and reads of one replica. {@link EtcdError#of} translates the failures of its
+ * Turns the requests of etcd into commands and reads of one replica. {@code EtcdError.of} translates the failures of its
  * futures. A header has only the revision. Thread-safe.
  */
 public final class Etcd {
@@ -43,6 +43,7 @@ public final class Etcd {
      */
     public CompletableFuture<? extends Message> answer(Message request, LongConsumer responseBytes) {
         try {
+            // The store checks a write again. This check keeps an invalid one out of the log, and needs no leader.
             Requests.requireValid(request);
         } catch (ConsensusException.Rejected e) {
             return CompletableFuture.failedFuture(e);

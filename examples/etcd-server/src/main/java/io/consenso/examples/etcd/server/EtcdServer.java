@@ -7,7 +7,6 @@ import io.consenso.examples.etcd.store.Requests;
 import io.consenso.examples.etcd.watch.Watches;
 import io.consenso.runtime.Replica;
 import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.handler.ssl.SslContext;
@@ -38,7 +37,6 @@ public final class EtcdServer implements AutoCloseable {
     private final Cluster cluster;
     private final Watches watches;
     private final Services services;
-    private final List<ServerServiceDefinition> definitions;
     private final List<Server> servers = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private int ticksWithoutLeader;
@@ -53,9 +51,8 @@ public final class EtcdServer implements AutoCloseable {
     public EtcdServer(Replica replica, Path data, Duration progressInterval) {
         this.replica = replica;
         cluster = new Cluster(replica, data);
-        watches = Watches.start(replica);
+        watches = new Watches(replica);
         services = new Services(new Etcd(replica), cluster, watches);
-        definitions = services.define();
         long progressMillis = progressInterval.toMillis();
         timer.scheduleWithFixedDelay(watches::notifyProgress, progressMillis, progressMillis, TimeUnit.MILLISECONDS);
         timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -82,7 +79,7 @@ public final class EtcdServer implements AutoCloseable {
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .addServices(definitions)
+                .addServices(services.definitions())
                 .build();
         servers.add(server.start());
         return server.getPort();

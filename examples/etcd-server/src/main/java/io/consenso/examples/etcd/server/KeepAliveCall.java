@@ -43,7 +43,7 @@ final class KeepAliveCall extends Call<LeaseKeepAliveRequest, LeaseKeepAliveResp
 
     @Override
     public void onReady() {
-        int count = hasRoom() ? unreplaced.getAndSet(0) : 0;
+        int count = isReady() ? unreplaced.getAndSet(0) : 0;
         if (count > 0) {
             request(count);
         }

@@ -19,13 +19,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -48,7 +46,6 @@ final class Services {
 
     private final Etcd etcd;
     private final Cluster cluster;
-    private final Watches watches;
     private final AtomicLong responseBytesLeft =
             new AtomicLong(Runtime.getRuntime().maxMemory() / 3);
 
@@ -62,11 +59,7 @@ final class Services {
     Services(Etcd etcd, Cluster cluster, Watches watches) {
         this.etcd = etcd;
         this.cluster = cluster;
-        this.watches = watches;
-    }
 
-    /** Returns the services. Call it once. */
-    List<ServerServiceDefinition> define() {
         unary(KVGrpc.getRangeMethod(), etcd::answer);
         unary(KVGrpc.getPutMethod(), etcd::answer);
         unary(KVGrpc.getDeleteRangeMethod(), etcd::answer);
@@ -90,19 +83,16 @@ final class Services {
 
         read(ClusterGrpc.getMemberListMethod(), true, (request, reads) -> cluster.members(reads));
         read(MaintenanceGrpc.getStatusMethod(), true, (request, reads) -> cluster.status(reads));
-        // etcdctl lists the alarms to check the health. This server has none.
-        unary(
-                MaintenanceGrpc.getAlarmMethod(),
-                (request, bytes) -> request.getAction() == AlarmRequest.AlarmAction.GET
-                        ? etcd.read(
-                                true,
-                                bytes,
-                                reads -> AlarmResponse.newBuilder()
-                                        .setHeader(reads.header())
-                                        .build())
-                        : CompletableFuture.failedFuture(Status.UNIMPLEMENTED
-                                .withDescription("there are no alarms")
-                                .asException()));
+        read(MaintenanceGrpc.getAlarmMethod(), true, Services::alarms);
+    }
+
+    /** etcdctl lists the alarms to check the health. This server has none. */
+    private static AlarmResponse alarms(AlarmRequest request, Reads reads) {
+        EtcdError.NO_ALARMS.throwIf(request.getAction() != AlarmRequest.AlarmAction.GET);
+        return AlarmResponse.newBuilder().setHeader(reads.header()).build();
+    }
+
+    List<ServerServiceDefinition> definitions() {
         return services.values().stream()
                 .map(ServerServiceDefinition.Builder::build)
                 .toList();

@@ -35,11 +35,6 @@ final class WatchCall extends Call<WatchRequest, WatchResponse> implements Watch
     }
 
     @Override
-    public boolean isReady() {
-        return hasRoom();
-    }
-
-    @Override
     public void send(WatchResponse.Builder response) {
         respond(response.setHeader(cluster.complete(response.getHeader())).build());
     }

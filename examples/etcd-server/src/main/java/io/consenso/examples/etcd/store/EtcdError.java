@@ -29,6 +29,8 @@ public enum EtcdError {
     STOPPED(Status.Code.UNAVAILABLE, "server stopped"),
     /** The only error after which a write may have been applied. */
     TIMEOUT(Status.Code.UNAVAILABLE, "request timed out"),
+    /** The answer to a request that raises or clears an alarm. */
+    NO_ALARMS(Status.Code.UNIMPLEMENTED, "there are no alarms"),
     /** etcd has no such error; it runs out of memory instead. */
     RESPONSE_TOO_LARGE(Status.Code.RESOURCE_EXHAUSTED, "response is too large; set a limit, or read fewer keys");
 
@@ -45,7 +47,8 @@ public enum EtcdError {
         return new ConsensusException.Rejected(name(), text);
     }
 
-    void throwIf(boolean holds) {
+    /** Throws the {@link #rejection} if the condition holds. */
+    public void throwIf(boolean holds) {
         if (holds) {
             throw rejection();
         }

@@ -12,40 +12,13 @@ import java.util.stream.Stream;
 
 /** The changes of the keys in one view of an {@link EtcdStore}, in order. */
 public final class History {
-    /** One put or delete of one key. */
-    public final class Entry {
-        private final Place place;
-        private final Version previous;
-        private final Event event;
-
-        private Entry(Place place, Change change) {
-            this.place = place;
-            previous = change.getPrevious();
-            event = Event.newBuilder()
-                    .setType(change.getVersion().getNumber() > 0 ? Event.EventType.PUT : Event.EventType.DELETE)
-                    .setKv(new Row(Layout.string(place.key()), change.getVersion()).with(change.getValue()))
-                    .build();
-        }
-
-        /** Returns its position. */
-        public Place place() {
-            return place;
-        }
-
-        /** Returns the event without the previous value. */
-        public Event event() {
-            return event;
-        }
-
-        /** Returns the event with the previous value, if the key had one. */
-        public Event eventWithPrevious() {
-            return keys.before(new Row(event.getKv().getKey(), previous), place.revision())
-                    .map(row -> event.toBuilder()
-                            .setPrevKv(row.with(keys.value(row)))
-                            .build())
-                    .orElse(event);
-        }
-    }
+    /**
+     * One put or delete of one key.
+     *
+     * @param event the event without the previous value
+     * @param previous the version that it has replaced
+     */
+    public record Entry(Place place, Event event, Version previous) {}
 
     private final Keyspace keys;
 
@@ -88,6 +61,23 @@ public final class History {
     public Stream<Entry> between(Place first, long end) {
         return keys.tables
                 .scan(Layout.CHANGES.all().from(first).until(Place.startOf(end)))
-                .map(row -> new Entry(row.getKey(), row.getValue()));
+                .map(row -> entry(row.getKey(), row.getValue()));
+    }
+
+    private static Entry entry(Place place, Change change) {
+        Event event = Event.newBuilder()
+                .setType(change.getVersion().getNumber() > 0 ? Event.EventType.PUT : Event.EventType.DELETE)
+                .setKv(new Row(Layout.string(place.key()), change.getVersion()).with(change.getValue()))
+                .build();
+        return new Entry(place, event, change.getPrevious());
+    }
+
+    /** Returns the event of an entry with the previous value, if the key had one. */
+    public Event eventWithPrevious(Entry entry) {
+        return keys.before(new Row(entry.event.getKv().getKey(), entry.previous), entry.place.revision())
+                .map(row -> entry.event.toBuilder()
+                        .setPrevKv(row.with(keys.value(row)))
+                        .build())
+                .orElse(entry.event);
     }
 }

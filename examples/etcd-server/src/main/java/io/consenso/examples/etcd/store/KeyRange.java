@@ -16,7 +16,8 @@ public record KeyRange(ByteString key, ByteString end) {
     /** The order of keys. */
     public static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
+    /** One zero byte. It is the end of a range without a limit, and also the smallest key. */
+    public static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
 
     boolean isSingle() {
         return end.isEmpty();

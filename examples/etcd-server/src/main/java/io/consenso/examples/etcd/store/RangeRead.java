@@ -4,6 +4,7 @@ package io.consenso.examples.etcd.store;
 
 import com.google.protobuf.ByteString;
 import io.consenso.examples.etcd.proto.Version;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import java.util.Comparator;
@@ -89,19 +90,20 @@ final class RangeRead {
     }
 
     private RangeResponse response() {
-        RangeResponse.Builder response = RangeResponse.newBuilder();
-        kept.stream().sorted(order).forEachOrdered(found -> {
-            if (request.getKeysOnly()) {
-                response.addKvs(found.row().with(ByteString.EMPTY));
-            } else {
-                keys.release(found.bytes());
-                response.addKvs(keys.load(found.row()));
-            }
-        });
-        return response.setHeader(keys.header())
+        return RangeResponse.newBuilder()
+                .setHeader(keys.header())
+                .addAllKvs(kept.stream().sorted(order).map(this::load).toList())
                 .setCount(count)
                 .setMore(matches > limit)
                 .build();
+    }
+
+    private KeyValue load(Found found) {
+        if (request.getKeysOnly() || isSortedByValue()) {
+            return found.row().with(request.getKeysOnly() ? ByteString.EMPTY : found.value());
+        }
+        keys.release(found.bytes());
+        return keys.load(found.row());
     }
 
     private static Comparator<Found> order(RangeRequest request) {

@@ -196,9 +196,7 @@ final class Revision extends Keyspace {
                 .setCompacted(compacted)
                 .setDeletions(deletions.size())
                 .build();
-        if (next.getRevision() != head.getRevision()
-                || compacted != head.getCompacted()
-                || next.getDeletions() != head.getDeletions()) {
+        if (!next.equals(head)) {
             writes.put(Layout.HEAD, Layout.ONLY, next);
         }
         return next;

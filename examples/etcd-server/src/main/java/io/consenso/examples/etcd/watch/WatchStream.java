@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.etcd.watch;
 
-import com.google.protobuf.ByteString;
 import io.consenso.examples.etcd.store.History;
 import io.consenso.examples.etcd.store.KeyRange;
 import io.consenso.examples.etcd.store.NewerFields;
@@ -157,11 +156,7 @@ public final class WatchStream {
             } while (ids.contains(id));
         }
         ids.add(id);
-        // etcd watches the smallest key in place of an empty one.
-        WatchCreateRequest watched = request.getKey().isEmpty()
-                ? request.toBuilder().setKey(ByteString.copyFrom(new byte[1])).build()
-                : request;
-        watchers.put(id, new Watcher(id, watched, revision, output));
+        watchers.put(id, new Watcher(id, request, revision, output));
         output.send(Watcher.response(id, revision).setCreated(true));
     }
 

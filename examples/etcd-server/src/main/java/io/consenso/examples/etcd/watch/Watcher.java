@@ -46,7 +46,8 @@ final class Watcher {
         this.id = id;
         this.request = request;
         this.output = output;
-        range = new KeyRange(request.getKey(), request.getRangeEnd());
+        // etcd watches the smallest key in place of an empty one.
+        range = new KeyRange(request.getKey().isEmpty() ? KeyRange.OPEN : request.getKey(), request.getRangeEnd());
         responseBytesMax = NewerFields.wantsFragments(request) ? Requests.BYTES_MAX : RESPONSE_BYTES_MAX;
         next = Place.startOf(request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision());
     }
@@ -66,7 +67,7 @@ final class Watcher {
         }
         long end = history.end(range, next.revision());
         if (next.revision() < end) {
-            read(round.from(next, end));
+            read(round.from(next, end), history);
         }
         if (owesProgress && isCurrent(history)) {
             output.send(response(id, history.revision()));
@@ -75,14 +76,14 @@ final class Watcher {
         return true;
     }
 
-    private void read(Round.Batch batch) {
+    private void read(Round.Batch batch, History history) {
         List<Event> events = new ArrayList<>();
         long total = held.size();
         for (History.Entry entry : batch.within(range)) {
             if (request.getFiltersValueList().contains(entry.event().getTypeValue())) {
                 continue;
             }
-            Event event = request.getPrevKv() ? entry.eventWithPrevious() : entry.event();
+            Event event = request.getPrevKv() ? history.eventWithPrevious(entry) : entry.event();
             int bytes = event.getSerializedSize() + EVENT_BYTES;
             long revision = entry.place().revision();
             boolean continues = revision == lastRevision;

@@ -32,13 +32,9 @@ public final class Watches {
     /** The applied index at the end of the last round. The streams need a view that is not older than their requests. */
     private long indexMin;
 
-    private Watches(Replica replica) {
-        this.replica = replica;
-    }
-
     /** Serves watches until the replica stops. */
-    public static Watches start(Replica replica) {
-        return new Watches(replica);
+    public Watches(Replica replica) {
+        this.replica = replica;
     }
 
     /** Adds a stream. Close it when its client is gone. */

@@ -233,7 +233,7 @@ class UnfinishedDeletionsTest {
                 assertThat(history.between(Place.startOf(model.compacted), end)
                                 .filter(entry ->
                                         range.covers(entry.event().getKv().getKey()))
-                                .map(History.Entry::eventWithPrevious)
+                                .map(history::eventWithPrevious)
                                 .toList())
                         .isEqualTo(model.history(end).stream()
                                 .filter(event -> range.covers(event.getKv().getKey()))

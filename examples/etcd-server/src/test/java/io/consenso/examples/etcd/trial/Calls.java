@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Builds the requests of etcd. A key that ends with a slash stands for all keys with that prefix. */
+/** Builds the requests of etcd. A key that ends with a slash means all keys with that prefix. */
 public final class Calls {
     private Calls() {}
 

@@ -30,7 +30,7 @@ final class Server {
         incarnation = node.incarnations();
         node.onDeath(death -> List.copyOf(connections).forEach(Connection::close));
         etcd = new Etcd(replica);
-        watches = Watches.start(replica);
+        watches = new Watches(replica);
     }
 
     boolean isAlive() {
