@@ -13,6 +13,7 @@ import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.spi.Transport;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
+import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -231,8 +232,19 @@ class ClientCallsTest {
                                 .isTrue();
                     }
                 }
-                Thread.sleep(2_000);
-                assertThat(keys.range(GET).getCount()).isOne();
+                Programs.await("an answer to each call", () -> calls.stream().allMatch(call -> call.isAnswered));
+                // The small responses fit into the windows of their calls, so they take memory only until they are
+                // sent.
+                Programs.await("a read without a renewal beside it", () -> {
+                    long index = status(members, 0).getRaftIndex();
+                    var read = new Probe<>(keys.getChannel(), KVGrpc.getRangeMethod(), false)
+                            .send(GET)
+                            .read();
+                    return read.end.get().isOk()
+                            && read.responses.remove().getCount() == 1
+                            && renewals.isAnswered
+                            && status(members, 0).getRaftIndex() == index;
+                });
                 assertThat(status(members, 0).getRaftIndex() - before).isLessThan(20_000);
                 calls.forEach(probe -> probe.call.cancel("the client gives up", null));
             } finally {
@@ -289,6 +301,23 @@ class ClientCallsTest {
         }
     }
 
+    @Test
+    void alarmsCanOnlyBeListed() throws Exception {
+        try (Members members = new Members(SMALL, 1, directory).start()) {
+            Channel channel = members.connect(0);
+            var raise = AlarmRequest.newBuilder()
+                    .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                    .build();
+
+            assertThatThrownBy(() -> MaintenanceGrpc.newBlockingStub(channel).alarm(raise))
+                    .hasMessageStartingWith("UNIMPLEMENTED");
+            assertThat(MaintenanceGrpc.newBlockingStub(channel)
+                            .alarm(AlarmRequest.getDefaultInstance())
+                            .getAlarmsList())
+                    .isEmpty();
+        }
+    }
+
     private static PutRequest put(ByteString key, int bytes) {
         return PutRequest.newBuilder()
                 .setKey(key)
@@ -319,6 +348,9 @@ class ClientCallsTest {
         final ClientCall<Q, R> call;
         private final boolean isUnary;
 
+        /** Whether the member has begun to answer. Headers also reach a client that does not read. */
+        volatile boolean isAnswered;
+
         Probe(Channel channel, MethodDescriptor<Q, R> method, boolean needsLeader) {
             this(channel, method, needsLeader, CallOptions.DEFAULT);
         }
@@ -333,12 +365,18 @@ class ClientCallsTest {
             call.start(
                     new ClientCall.Listener<R>() {
                         @Override
+                        public void onHeaders(Metadata received) {
+                            isAnswered = true;
+                        }
+
+                        @Override
                         public void onMessage(R response) {
                             responses.add(response);
                         }
 
                         @Override
                         public void onClose(Status status, Metadata trailers) {
+                            isAnswered = true;
                             end.complete(status);
                         }
                     },

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.consenso.cli.Consenso;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.etcd.fixture.Members;
+import io.consenso.examples.etcd.fixture.Polling;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,14 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs the programs that a user would, and kills those that are left. Blanks separate the words of a command. */
 final class Programs implements AutoCloseable {
-    private static final int SECONDS_MAX = 90;
-
     private final Path directory;
     private final List<LocalProcess> started = new ArrayList<>();
 
@@ -79,7 +77,7 @@ final class Programs implements AutoCloseable {
     }
 
     static int exitCode(LocalProcess process) throws InterruptedException {
-        assertThat(process.process().waitFor(SECONDS_MAX, TimeUnit.SECONDS))
+        assertThat(process.process().waitFor(Polling.SECONDS_MAX, TimeUnit.SECONDS))
                 .as("end of %s", process.id())
                 .isTrue();
         return process.process().exitValue();
@@ -90,29 +88,18 @@ final class Programs implements AutoCloseable {
     }
 
     static void awaitOutput(LocalProcess process, String text) throws Exception {
-        long start = System.nanoTime();
-        while (process.isRunning()
-                && !output(process).contains(text)
-                && TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start) < SECONDS_MAX) {
-            Thread.sleep(100);
-        }
+        Polling.until(() -> !process.isRunning() || output(process).contains(text));
         assertThat(output(process)).contains(text);
     }
 
-    static void await(String goal, Callable<Boolean> isReached) throws Exception {
-        long start = System.nanoTime();
-        while (!isReached.call()) {
-            assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start))
-                    .as(goal)
-                    .isLessThan(SECONDS_MAX);
-            Thread.sleep(100);
-        }
+    static void await(String goal, Polling.Condition<Exception> isReached) throws Exception {
+        assertThat(Polling.until(isReached)).as(goal).isTrue();
     }
 
     /** Returns the response to a request of HTTP/1, with its status line. */
     static String get(int port, String path) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(SECONDS_MAX * 1000);
+            socket.setSoTimeout(Polling.SECONDS_MAX * 1000);
             socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\n\r\n").getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -55,13 +55,15 @@ class EtcdComparisonTest {
         assumeTrue(hasEtcd || System.getenv("CI") != null, "needs etcd");
         assertThat(hasEtcd).as("etcd on the path").isTrue();
         RandomGenerator random = new SplittableRandom(seed);
-        try (Members etcd =
-                        new Members(Members.ETCD, 1, directory.resolve("etcd"), PROGRESS, "--unsafe-no-fsync").start();
+        try (Members etcd = new Members(Members.ETCD, 1, directory.resolve("etcd"), PROGRESS, "--unsafe-no-fsync");
                 Members ours = new Members(
-                                Members.ours(javaOptions), 1, directory.resolve("ours"), PROGRESS, "--engine=" + engine)
-                        .start();
-                Comparison both = new Comparison(ours.builder(0), etcd.builder(0), random)) {
-            try {
+                        Members.ours(javaOptions), 1, directory.resolve("ours"), PROGRESS, "--engine=" + engine)) {
+            // etcd waits for its election meanwhile.
+            etcd.launch();
+            ours.start();
+            etcd.awaitAnswer(0);
+            Comparison both = new Comparison(ours.builder(0), etcd.builder(0), random);
+            try (both) {
                 run.accept(both, new Traffic(both, random));
             } catch (AssertionError e) {
                 System.out.println(e.getMessage());
