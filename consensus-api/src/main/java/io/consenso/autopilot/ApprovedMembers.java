@@ -9,6 +9,10 @@ import java.util.Set;
 /**
  * A source that derives its list from the members, as the directory of the partitions does. A change that an earlier list
  * has begun may end later, so the source must see the result before the autopilot begins the next one.
+ *
+ * <p>If the list has a new member in place of a voter, the new one catches up without a vote, and one change then replaces the
+ * voter. So the source knows each set of voters on the way, and can keep it spread over zones. Other sources do not pair
+ * their members, so their groups add first and remove later.
  */
 @Internal
 public interface ApprovedMembers extends WantedMembers {

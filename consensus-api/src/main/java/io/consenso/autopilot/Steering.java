@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * Decides on a member how the members change next. Only the leader takes the step; the others show it.
  *
  * <p>Each step adds or removes one voter, and depends only on the present situation, so the next leader continues. A member
- * with a new storage is removed, and is then missing like any other.
+ * with a new storage is removed, and is then missing like any other. For {@link ApprovedMembers}, a step can also replace one.
  */
 final class Steering {
     private static final String REMEDY = "Give them their disks back. Otherwise stop all processes, and run consenso"
@@ -31,12 +32,16 @@ final class Steering {
     private final Wanted wanted;
     private final Optional<PeerId> leader;
 
-    Steering(Situation now, Optional<PeerId> leader, long settleNanos) {
+    /** Whether an unwanted voter stays until one change replaces it with its successor. */
+    private final boolean replaces;
+
+    Steering(Situation now, Optional<PeerId> leader, long settleNanos, boolean mayReplace) {
         this.now = now;
         this.leader = leader;
         conditions = new Conditions(now, settleNanos);
         members = now.members();
         wanted = now.wanted();
+        replaces = mayReplace && members.voters().size() >= wanted.members().size();
     }
 
     /** Returns the possible steps, the most urgent first. A later one is for when the earlier ones are refused. */
@@ -181,9 +186,14 @@ final class Steering {
                                 .filter(conditions::hasLostStorage)
                                 .map(peer -> remove(peer, conditions.describe(peer))),
                         failed.stream()
+                                .filter(peer -> !awaitsSuccessor(peer))
                                 .filter(peer -> failed.size() > 1 || !isWorthWaitingFor(peer))
                                 .map(peer -> remove(peer, "is not wanted")))
                 .toList();
+    }
+
+    private boolean awaitsSuccessor(PeerId peer) {
+        return replaces && members.isVoter(peer) && members.voters().size() == wanted.members().size();
     }
 
     /**
@@ -233,9 +243,22 @@ final class Steering {
                 .filter(peer -> !members.isVoter(peer) && conditions.isUsable(peer) && !isSurplusWitness(peer))
                 .filter(peer -> !members.contains(peer) || !conditions.hasLostStorage(peer))
                 .sorted(Comparator.comparing(peer -> now.says(peer, Report::isWitness)))
-                .<Step>map(peer ->
-                        new Step.Change("adds " + peer, with(members, peer, now.says(peer, Report::isWitness))))
+                .flatMap(peer -> add(peer).stream())
                 .toList();
+    }
+
+    /** The only voter has no successor as leader yet, so it is removed in a later step. */
+    private List<Step> add(PeerId peer) {
+        Membership added = with(members, peer, now.says(peer, Report::isWitness));
+        if (!replaces || members.voters().size() == 1) {
+            return List.of(new Step.Change("adds " + peer, added));
+        }
+        PeerId old = Collections.min(
+                among(members.voters(), voter -> !wanted.contains(voter)), Comparator.comparing(conditions::isHealthy));
+        List<Step> handOvers = leader.equals(Optional.of(old)) ? handOvers() : List.of();
+        return handOvers.isEmpty()
+                ? List.of(new Step.Change("replaces " + old + " with " + peer, added.without(old)))
+                : handOvers;
     }
 
     /** With stored addresses, the members find each other even while the source fails. */
@@ -264,15 +287,20 @@ final class Steering {
 
     private List<Step> removeHealthy(List<PeerId> unwanted) {
         if (leader.filter(unwanted::contains).isPresent()) {
-            List<PeerId> successors = among(
-                    wanted.members().keySet(),
-                    peer -> members.isVoter(peer) && !members.isWitness(peer) && conditions.isHealthy(peer));
-            return successors.isEmpty()
+            List<Step> handOvers = handOvers();
+            return handOvers.isEmpty()
                     ? List.of(new Step.Wait("all wanted members are witnesses; add one with data"))
-                    : successors.stream().<Step>map(Step.HandOver::new).toList();
+                    : handOvers;
         }
         return first(unwanted, members::isWitness).or(() -> unwanted.stream().findFirst()).stream()
                 .map(peer -> remove(peer, "is not wanted"))
+                .toList();
+    }
+
+    private List<Step> handOvers() {
+        return wanted.members().keySet().stream()
+                .filter(peer -> members.isVoter(peer) && !members.isWitness(peer) && conditions.isHealthy(peer))
+                .<Step>map(Step.HandOver::new)
                 .toList();
     }
 

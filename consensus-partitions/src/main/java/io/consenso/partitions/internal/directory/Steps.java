@@ -3,8 +3,9 @@
 package io.consenso.partitions.internal.directory;
 
 import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.proto.NodeEntry;
 import io.consenso.partitions.proto.Row;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,8 +16,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Takes each row one step towards the plan. A step adds one node to the list of its autopilots, or takes one away. */
+/** Takes each row one step towards the plan. A step replaces, adds or removes one node in the list of its autopilots. */
 final class Steps {
     /** How many copies a node may receive at a time, and how many it may send. */
     private static final int MOVES_MAX = 8;
@@ -24,18 +26,27 @@ final class Steps {
     private final Round round;
     private final Survey survey;
     private final Plan plan;
+    private final Map<String, NodeEntry> nodes;
     private final boolean mayFound;
+
+    /** Orders lists. Zones count first, so that the partition survives the loss of one after each step. */
+    private final Comparator<List<String>> spread;
+
     private final Map<String, Integer> receiving = new HashMap<>();
     private final Map<String, Integer> sending = new HashMap<>();
 
     /** The nodes that have not reported a copy that they should receive. */
     private final Set<String> starting = new HashSet<>();
 
-    Steps(Round round, Plan plan) {
+    Steps(Round round, Plan plan, Map<String, NodeEntry> nodes) {
         this.round = round;
         this.plan = plan;
+        this.nodes = nodes;
         survey = round.survey();
         mayFound = mayFound(round);
+        spread = Comparator.comparingLong(this::pairsInOneZone)
+                .thenComparingLong(this::silent)
+                .thenComparingLong(wanted -> -wanted.stream().filter(plan.zones()::containsKey).count());
     }
 
     /** Rule 2: partitions are founded only while no node knows that they were. That needs the word of each wanted node. */
@@ -79,13 +90,26 @@ final class Steps {
         List<String> surplus = row.getWantedList().stream()
                 .filter(node -> !target.contains(node))
                 .toList();
+        if (!row.getHoldersList().containsAll(surplus)) {
+            // The plan has changed during a step, so the copy that was to be replaced stays.
+            Set<String> kept = Table.named(row);
+            kept.removeIf(node -> surplus.contains(node) && !row.getHoldersList().contains(node));
+            return withWanted(row, kept);
+        }
         // A step may never end if it needs a node that is gone.
         boolean mayBegin = row.getHoldersList().equals(row.getWantedList())
                 || !surplus.stream().allMatch(survey::answers);
-        if (row.getWantedCount() > target.size()) {
-            return shrink(row, surplus, mayBegin);
+        // Rule 1: no further holder leaves until the partition has committed the last addition.
+        boolean mayLeave = row.getHoldersList().containsAll(row.getWantedList());
+        if (!mayBegin || (!mayLeave && row.getWantedCount() >= target.size())) {
+            return row;
+        } else if (row.getWantedCount() > target.size()) {
+            return withoutOne(row.getWantedList(), surplus)
+                    .min(Comparator.comparingLong(this::silent).thenComparing(spread))
+                    .map(wanted -> withWanted(row, wanted))
+                    .orElse(row);
         }
-        return mayBegin ? grow(row, target, leader.get()) : row;
+        return grow(row, target, surplus, leader.get());
     }
 
     /** Keeps each founder that may have begun, unless it is neither wanted nor running. */
@@ -97,31 +121,27 @@ final class Steps {
                 founders.add(node);
             }
         }
-        return row.toBuilder()
-                .clearWanted()
-                .addAllWanted(founders)
+        return withWanted(row, founders).toBuilder()
                 .setConfirmedIn(round.identity().getHistoryId())
                 .build();
     }
 
-    private Row grow(Row row, List<String> target, String leader) {
+    /** Adds a node. Rule 1: if the list is full, the node replaces a holder, which the partition does in one change. */
+    private Row grow(Row row, List<String> target, List<String> surplus, String leader) {
         boolean lacksCopy =
                 row.getHoldersList().stream().filter(survey::answers).count() < target.size();
-        Optional<String> joining = target.stream()
+        Optional<List<String>> next = target.stream()
                 // One after another, or the costly steps of all moves would coincide. A busy node reports later.
                 .filter(node -> lacksCopy || !starting.contains(node))
                 .filter(node -> !row.getWantedList().contains(node))
                 .filter(node -> isClean(row, node) || isStillHolder(row, node))
                 .filter(node ->
                         receiving.getOrDefault(node, 0) < MOVES_MAX && sending.getOrDefault(leader, 0) < MOVES_MAX)
-                .findFirst();
-        if (joining.isEmpty()) {
-            return row;
-        }
-        count(row, leader, joining.get());
-        Set<String> wanted = new TreeSet<>(row.getWantedList());
-        wanted.add(joining.get());
-        return row.toBuilder().clearWanted().addAllWanted(wanted).build();
+                .map(node -> Stream.concat(row.getWantedList().stream(), Stream.of(node)).toList())
+                .flatMap(more -> more.size() > target.size() ? withoutOne(more, surplus) : Stream.of(more))
+                .min(spread);
+        next.ifPresent(wanted -> count(row, leader, wanted.get(wanted.size() - 1)));
+        return next.map(wanted -> withWanted(row, wanted)).orElse(row);
     }
 
     /** Rule 4: a partition comes to a node only after that node has reported that it has nothing of it. */
@@ -134,44 +154,26 @@ final class Steps {
         return survey.answers(node) && row.getHoldersList().contains(node);
     }
 
-    private Row shrink(Row row, List<String> surplus, boolean mayBegin) {
-        Optional<String> notAdded = surplus.stream()
-                .filter(node -> !row.getHoldersList().contains(node))
-                .findFirst();
-        if (notAdded.isPresent()) {
-            return without(row, notAdded.get());
-        }
-        // Rule 1: a holder leaves only after the partition has committed the addition of its successor.
-        if (!mayBegin || !row.getHoldersList().containsAll(row.getWantedList())) {
-            return row;
-        }
-        return without(
-                row,
-                Collections.min(
-                        surplus,
-                        Comparator.comparing(survey::answers)
-                                .thenComparingLong(node -> -inZoneOf(node, row))
-                                .thenComparing(plan.zones()::containsKey)));
+    private static Stream<List<String>> withoutOne(List<String> wanted, List<String> surplus) {
+        return surplus.stream()
+                .map(leaving -> wanted.stream().filter(node -> !node.equals(leaving)).toList());
     }
 
-    /** The copy in the zone of the new one leaves, so that the partition survives the loss of a zone between its moves. */
-    private long inZoneOf(String node, Row row) {
-        return row.getWantedList().stream()
-                .filter(other -> zone(other).equals(zone(node)))
+    private long pairsInOneZone(List<String> wanted) {
+        return wanted.stream()
+                .flatMap(node -> wanted.stream().filter(other -> zone(other).equals(zone(node))))
                 .count();
     }
 
     private String zone(String node) {
-        Reports.Said said = survey.nodes().get(node);
-        return said != null ? said.state().getZone() : plan.zones().getOrDefault(node, "");
+        return nodes.getOrDefault(node, NodeEntry.getDefaultInstance()).getZone();
     }
 
-    private static Row without(Row row, String leaving) {
-        return row.toBuilder()
-                .clearWanted()
-                .addAllWanted(row.getWantedList().stream()
-                        .filter(node -> !node.equals(leaving))
-                        .toList())
-                .build();
+    private long silent(List<String> wanted) {
+        return wanted.stream().filter(node -> !survey.answers(node)).count();
+    }
+
+    private static Row withWanted(Row row, Collection<String> wanted) {
+        return row.toBuilder().clearWanted().addAllWanted(new TreeSet<>(wanted)).build();
     }
 }

@@ -250,11 +250,11 @@ final class Agent {
         Status status = held.replica().status();
         boolean isSteered = duty != null && held.steer(duty, orders.addresses(), status);
         boolean isSettled = observe(partition, held, status);
-        if (duty != null && !isWanted) {
-            return tryLeave(partition, held, duty);
-        }
         if (partition != Names.DIRECTORY && held.serves() && status.fault().isEmpty()) {
             consumers.attach(partition, held);
+        }
+        if (duty != null && !isWanted) {
+            return tryLeave(partition, held, duty);
         }
         boolean handsOver = duty != null && isSteered && handOvers.follow(duty, held.replica(), status);
         return isSettled && !handsOver && (duty == null || isSteered);

@@ -31,8 +31,8 @@ final class MoveWatch {
     boolean isStalled(Duty duty, Replica replica, Status status) {
         String self = replica.node().self().value();
         long nowNanos = replica.node().host().nanoTime();
-        boolean isWanted = duty.getWantedList().contains(self);
-        boolean joins = isWanted && !duty.getHoldersList().contains(self);
+        boolean isHolder = duty.getHoldersList().contains(self);
+        boolean joins = !isHolder && duty.getWantedList().contains(self);
         FetchProgress fetch = FetchProgress.of(replica);
         boolean hasApplied = status.appliedIndex() > appliedIndex;
         if (!duty.getWantedList().equals(step.getWantedList())
@@ -50,7 +50,7 @@ final class MoveWatch {
                         .map(PeerId::value)
                         .toList()
                         .equals(duty.getHoldersList());
-        return (joins || !isWanted || leadsMove)
+        return (!isHolder || leadsMove)
                 && nowNanos - progressAtNanos > patienceNanos * (fetch.isRestoring() ? RESTORE_FACTOR : 1);
     }
 }

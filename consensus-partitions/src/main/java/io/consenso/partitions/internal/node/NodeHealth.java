@@ -3,6 +3,8 @@
 package io.consenso.partitions.internal.node;
 
 import io.consenso.Health;
+import io.consenso.Membership;
+import io.consenso.PeerId;
 import io.consenso.Standing;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
@@ -87,7 +89,7 @@ record NodeHealth(
                 return new Health(false, health.problem().map(problem -> settings.group(partition) + ": " + problem));
             }
             Duty duty = duties.get(partition);
-            if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty, hasHadShare)) {
+            if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty, hasHadShare) || awaitsSuccessor(duty, held)) {
                 health.problem()
                         .or(() -> held.serves() ? Optional.empty() : Optional.of("the directory has not confirmed it"))
                         .ifPresent(problem -> problems.put(partition, problem));
@@ -116,6 +118,14 @@ record NodeHealth(
         return duty.getWantedList().contains(self)
                 && (duty.getHoldersList().contains(self)
                         || (!hasHadShare && duty.getHoldersCount() < settings.copies()));
+    }
+
+    /** A leaving copy counts until its replacement is decided. */
+    private boolean awaitsSuccessor(Duty duty, HeldReplica held) {
+        Membership members = held.replica().status().membership();
+        return duty.getHoldersList().contains(self)
+                && members.isVoter(PeerId.of(self))
+                && members.change().filter(Membership.Change::isDecided).isEmpty();
     }
 
     private Optional<String> problem(SortedMap<Integer, String> problems) {

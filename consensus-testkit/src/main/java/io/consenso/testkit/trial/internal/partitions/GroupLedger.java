@@ -26,6 +26,9 @@ final class GroupLedger {
     /** The last entry of each backup that was restored. A history that ends there has committed nothing, and may not be stored. */
     private final Map<PeerId, Long> backups = new TreeMap<>();
 
+    /** The index of the newest members that each node has had, also if it has lost them since. */
+    private final Map<PeerId, Long> reached = new TreeMap<>();
+
     private final List<GroupIdentity> identities = new ArrayList<>();
     private Optional<Membership> committed = Optional.empty();
 
@@ -36,6 +39,9 @@ final class GroupLedger {
         Status status = replica.status();
         Copy copy = new Copy(replica.standing(), status.membership(), replica.identity());
         copies.put(peer, copy);
+        if (copy.standing().phase() != Standing.Phase.EMPTY) {
+            reached.merge(peer, copy.members().index(), Math::max);
+        }
         if (copy.standing().phase() == Standing.Phase.MEMBER && copy.members().isVoter(peer)) {
             haveLostData.remove(peer);
         }
@@ -71,6 +77,7 @@ final class GroupLedger {
     void clear() {
         copies.clear();
         backups.clear();
+        reached.clear();
         haveLostData.clear();
         committed = Optional.empty();
     }
@@ -101,6 +108,11 @@ final class GroupLedger {
                 || copy.identity()
                         .filter(identities.get(identities.size() - 1)::differsFrom)
                         .isEmpty();
+    }
+
+    /** Returns whether the node has had the log up to the members with this index. */
+    boolean hasReached(PeerId peer, long index) {
+        return reached.getOrDefault(peer, -1L) >= index;
     }
 
     /** Returns whether the node lacks the copy that these members mean. */

@@ -181,6 +181,21 @@ final class Operator {
                 .ifPresent(this::want);
     }
 
+    /** Gives all nodes another list that survives the loss of a zone. Returns whether it has found one. */
+    boolean beginMoves() {
+        Optional<Set<PeerId>> list = Stream.generate(lists::draw)
+                .limit(20)
+                .flatMap(Optional::stream)
+                .filter(next -> isSafe(next) && shape.survivesZone(next))
+                .findFirst();
+        list.ifPresent(next -> {
+            want(next);
+            lists.agree();
+            next.stream().filter(node -> !started.contains(node)).forEachOrdered(this::start);
+        });
+        return list.isPresent();
+    }
+
     private boolean isSafe(Set<PeerId> list) {
         return !Collections.disjoint(list, knowing) && restoredOn.stream().allMatch(list::contains);
     }

@@ -69,6 +69,10 @@ final class Recovery {
         if (random.nextInt(3) == 0) {
             outlastsSilence();
         }
+        Set<PeerId> before = lists.newest();
+        if (shape.survivesZone(before) && operator.beginMoves()) {
+            outlastsZone(before);
+        }
         serves("at rest", callers.remote());
         serves("at rest", callers.member(Shape.oneOf(random, lists.newest())).orElseThrow());
         return true;
@@ -213,6 +217,51 @@ final class Recovery {
     private static int spread(List<Placement.Member> nodes, ToIntFunction<Placement.Member> load) {
         IntSummaryStatistics loads = nodes.stream().mapToInt(load).summaryStatistics();
         return loads.getMax() - loads.getMin();
+    }
+
+    /** Loses a zone at some stage of a move, mostly the zone of the new copy. */
+    private void outlastsZone(Set<PeerId> before) {
+        boolean isDecided = random.nextBoolean();
+        List<String> groups = IntStream.range(random.nextInt(-1, 1), shape.count())
+                .mapToObj(partition -> cluster.group(partition, shape.count()))
+                .toList();
+        // A stage can be shorter than an interval.
+        simulation.runUntil(() -> joining(groups, isDecided).isPresent(), shape.intervals(INTERVALS_OF_PATIENCE));
+        Optional<PeerId> joining = joining(groups, isDecided);
+        if (random.nextInt(3) == 0) {
+            within(random.nextInt(8), () -> false);
+        }
+        String zone = shape.zone(joining.filter(any -> random.nextInt(4) > 0).orElseGet(() -> Shape.oneOf(random, before)));
+        List<PeerId> lost = shape.nodes().stream().filter(node -> shape.zone(node).equals(zone)).toList();
+        operator.note("the zone " + zone + " is lost");
+        operator.count(joining.isPresent() ? "zones lost during a move" : "zones lost at another time");
+        boolean crashes = random.nextBoolean();
+        if (crashes) {
+            lost.forEach(node -> simulation.node(node).crash());
+        } else {
+            simulation.network().partition(lost);
+        }
+        PeerId asked = Shape.oneOf(random, before.stream().filter(node -> !lost.contains(node)).toList());
+        serves("without the zone " + zone, callers.member(asked).orElseThrow());
+        within(random.nextInt(INTERVALS_OF_PATIENCE), () -> false);
+        serves("some time without the zone " + zone, callers.member(asked).orElseThrow());
+        require(
+                within(INTERVALS_TO_SERVE, () -> cluster.placement(asked, shape.interval()).isPresent()),
+                "without the zone " + zone + ", the directory does not answer");
+        simulation.network().heal();
+        lost.stream().filter(any -> crashes).forEach(node -> simulation.node(node).restart());
+        require(within(INTERVALS_TO_REST, this::isAtRest), "the partitions do not come to rest after the loss of a zone");
+    }
+
+    /** Returns a node that a change at this stage adds to one of the groups. */
+    private Optional<PeerId> joining(List<String> groups, boolean isDecided) {
+        return groups.stream()
+                .flatMap(cluster::replicasOf)
+                .map(replica -> replica.status().membership())
+                .flatMap(members -> members.change().filter(change -> change.isDecided() == isDecided).stream()
+                        .flatMap(change -> change.voters().stream())
+                        .filter(node -> !members.isVoter(node)))
+                .findFirst();
     }
 
     /** Rule 6. */

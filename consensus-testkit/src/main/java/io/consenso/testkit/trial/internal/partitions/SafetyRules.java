@@ -140,6 +140,11 @@ final class SafetyRules {
         /** How many lost copies were removed, and have no successor yet. */
         private int unreplaced;
 
+        /** The indexes of the last two changes of the voters. A copy that has caught up may still lack the last one. */
+        private long lastChange;
+
+        private long changeBefore;
+
         Watched(int partition) {
             name = cluster.group(partition, shape.count());
             isDirectory = partition < 0;
@@ -155,6 +160,8 @@ final class SafetyRules {
             checked = Optional.empty();
             removed.clear();
             unreplaced = 0;
+            lastChange = 0;
+            changeBefore = 0;
             return true;
         }
 
@@ -176,20 +183,25 @@ final class SafetyRules {
                     moves += isDirectory ? 0 : 1;
                     unreplaced = Math.max(0, unreplaced - 1);
                     require(
+                            ledger.hasReached(node, changeBefore),
+                            "rule 1: a copy votes before it has caught up, on " + node,
+                            this);
+                    require(
                             !Objects.equals(
                                     removed.remove(node), now.member(node).storageId()),
                             "rule 4: a copy returns that was not deleted, on " + node,
                             this);
                 }
             }
+            if (!now.voters().equals(before.voters())) {
+                changeBefore = lastChange;
+                lastChange = now.index();
+            }
             now.change()
-                    .ifPresent(change -> require(
-                            Stream.concat(now.voters().stream(), change.voters().stream())
-                                            .filter(node -> now.isVoter(node)
-                                                    != change.voters().contains(node))
-                                            .count()
-                                    <= 1,
-                            "rule 1: several voters change at a time",
+                    .map(Membership.Change::voters)
+                    .ifPresent(next -> require(
+                            lacking(now.voters(), next) <= 1 && lacking(next, now.voters()) <= 1,
+                            "rule 1: several copies come or leave at a time",
                             this));
             if (!isDirectory) {
                 int voters = now.voters().size();
@@ -197,7 +209,13 @@ final class SafetyRules {
                         voters + unreplaced >= shape.copies(),
                         "rule 1: a copy leaves before its successor has come, from " + before,
                         this);
+                // An only copy hands over to its successor, which must vote for that.
+                require(voters <= Math.max(2, shape.copies()), "rule 1: a copy is added beside the one that it replaces", this);
             }
+        }
+
+        private static long lacking(Set<PeerId> nodes, Set<PeerId> others) {
+            return others.stream().filter(node -> !nodes.contains(node)).count();
         }
 
         private void removes(PeerId node, Membership before) {

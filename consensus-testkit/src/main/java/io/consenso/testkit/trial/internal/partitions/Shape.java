@@ -9,11 +9,13 @@ import io.consenso.runtime.ReplicaOptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * The nodes and the settings that a run has drawn.
@@ -71,6 +73,12 @@ record Shape(
     boolean fits(Set<PeerId> wanted) {
         long inZones = wanted.stream().map(this::zone).distinct().count();
         return wanted.size() >= copies && (zones.containsValue("") || inZones >= Math.min(copies, 3));
+    }
+
+    /** Returns whether the copies can be placed on these nodes so that no zone has half of them. */
+    boolean survivesZone(Set<PeerId> wanted) {
+        Map<String, Long> sizes = wanted.stream().collect(Collectors.groupingBy(this::zone, Collectors.counting()));
+        return sizes.values().stream().mapToLong(size -> Math.min(size, (copies - 1) / 2)).sum() >= copies;
     }
 
     Partitions.Builder configure(Partitions.Builder builder, PeerId node) {

@@ -16,7 +16,8 @@
  * <p>The operator keeps one rule: each list has a node that knows of the founding, or that was in all lists before it.
  *
  * <p>{@code SafetyRules} checks rules 1, 2 and 4 all the time, and {@code SimulatedPartitions} rule 3 at each deletion.
- * After the faults, some runs check rule 5 without the directory, and some check rule 6 with a silent node. In the end,
+ * After the faults, some runs check rule 5 without the directory, and some check rule 6 with a silent node. Runs with enough
+ * zones then begin more moves, and lose a whole zone in the middle of one; all partitions must serve. In the end,
  * everything must be at rest and balanced.
  */
 @NullMarked

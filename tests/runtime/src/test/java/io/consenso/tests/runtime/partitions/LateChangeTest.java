@@ -58,7 +58,7 @@ class LateChangeTest extends PartitionedTest {
     private boolean isRemoving(PeerId node) {
         return cluster.replicasOf(cluster.group(0))
                 .flatMap(replica -> replica.status().membership().change().stream())
-                .anyMatch(change -> !change.voters().contains(node));
+                .anyMatch(change -> change.isDecided() && !change.voters().contains(node));
     }
 
     private void takeBack(PeerId leaving) {
@@ -72,7 +72,7 @@ class LateChangeTest extends PartitionedTest {
         isHeldUp = false;
         cluster.awaitSettled();
         assertThat(cluster.deletions()).contains(leaving + " " + cluster.group(0));
-        assertThat(voters).containsOnly(3, 4);
+        assertThat(voters).containsOnly(3);
         addToAll(cluster.member(PartitionedCluster.number(leaving)), 2);
     }
 

@@ -38,22 +38,6 @@ class PartitionLossTest extends PartitionedTest {
     }
 
     @Test
-    void aPartitionWithTwoOfFourVotersInALostZoneWaitsAndLosesNothing() {
-        prepare(1);
-        cluster.useZones();
-        cluster.found(1, 2, 3);
-        addToAll(cluster.member(2), 1);
-        cluster.want(2, 3, 4);
-        cluster.boot(4);
-        cluster.awaitPlacement(placement -> holders(placement).get(0).size() == 4);
-        cluster.crash(1, 4);
-        cluster.until(() -> cluster.on(2).health().problem().orElse("").contains("waits for a healthy majority"));
-        cluster.boot(4);
-        cluster.awaitSettled();
-        addToAll(cluster.member(2), 2);
-    }
-
-    @Test
     void copiesLeaveASilentNodeIfTheOperatorHasSetATime() {
         prepare(4);
         cluster.settings = (number, builder) -> builder.moveFromSilentNodeAfter(Duration.ofSeconds(10));

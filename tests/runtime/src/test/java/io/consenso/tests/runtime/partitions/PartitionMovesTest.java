@@ -55,7 +55,7 @@ class PartitionMovesTest extends PartitionedTest {
         assertThat(cluster.deletions())
                 .filteredOn(line -> !line.endsWith("directory"))
                 .hasSize(cluster.count * 3);
-        assertThat(voters).as("a partition adds one copy before it removes one").containsOnly(3, 4);
+        assertThat(voters).as("one change replaces a copy").containsOnly(3);
         for (Load load : loads) {
             load.stop();
             assertThat(load.failures()).isEmpty();
@@ -84,27 +84,22 @@ class PartitionMovesTest extends PartitionedTest {
         prepare(1);
         cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
-        // The removal does not begin, because n4 never gets the list without n3.
+        // The replacement is not decided, because n4 does not catch up.
         cluster.simulation
                 .network()
                 .filter((from, to, group, frame) ->
-                        to.equals(PartitionedCluster.n(4)) && group.endsWith("partitions/orders") && hasFourVoters()
+                        to.equals(PartitionedCluster.n(4)) && group.equals(cluster.group(0))
                                 ? FrameFilter.Verdict.DROP
                                 : FrameFilter.Verdict.DELIVER);
         cluster.want(1, 2, 4);
         cluster.boot(4);
-        cluster.awaitPlacement(
-                placement -> !placement.partitions().get(0).leaving().isEmpty());
+        cluster.until(() -> cluster.replicasOf(cluster.group(0))
+                .anyMatch(replica -> replica.status().membership().contains(PartitionedCluster.n(4))));
         cluster.crash(4);
         cluster.want(1, 2, 3);
         cluster.awaitSettled();
         assertThat(cluster.deletions()).doesNotContain("n3 " + cluster.group(0));
         addToAll(cluster.member(3), 2);
-    }
-
-    private boolean hasFourVoters() {
-        return cluster.replicasOf(cluster.group(0))
-                .anyMatch(replica -> replica.status().membership().voters().size() == 4);
     }
 
     @Test
