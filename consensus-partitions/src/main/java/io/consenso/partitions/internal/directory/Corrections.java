@@ -55,15 +55,12 @@ final class Corrections {
     }
 
     /**
-     * Rules 1 and 4: an earlier list may have made the change. If a wanted holder has left, this list goes on only to fill
-     * an empty node, and only if it removes no further voter.
+     * Rules 1 and 4: an earlier list may have made the change. A wanted holder that has left must confirm its deletion like any
+     * other, because even the report of an empty replica may be outdated.
      */
-    private boolean explains(Row row, List<String> voters) {
+    private static boolean explains(Row row, List<String> voters) {
         return Table.named(row).containsAll(voters)
-                && row.getHoldersList().stream()
-                        .filter(node -> row.getWantedList().contains(node) && !voters.contains(node))
-                        .allMatch(node -> survey.lacksData(row.getPartition(), node)
-                                && row.getWantedList().containsAll(voters));
+                && row.getHoldersList().stream().filter(row.getWantedList()::contains).allMatch(voters::contains);
     }
 
     /** Returns whether the group of this leader takes the place of the one in the row. */

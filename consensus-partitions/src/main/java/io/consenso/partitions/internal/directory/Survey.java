@@ -67,14 +67,6 @@ final class Survey {
                 .map(Map.Entry::getKey);
     }
 
-    /** Returns whether the node says that it has nothing of the partition, or a replica that has joined no group. */
-    boolean lacksData(int partition, String node) {
-        Holding holding = of(partition).get(node);
-        return holding == null
-                ? answers(node)
-                : holding.getStage() == Holding.Stage.EMPTY || holding.getStage() == Holding.Stage.FOUNDING;
-    }
-
     boolean isReady(int partition, String node) {
         Holding holding = of(partition).get(node);
         return holding != null && holding.getReady();

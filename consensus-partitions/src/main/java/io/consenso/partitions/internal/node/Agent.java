@@ -99,8 +99,7 @@ final class Agent {
         // No round may run yet.
         isWoken.set(true);
         for (int partition : store.foundAtStart()) {
-            HeldReplica held = startReplica(partition, false);
-            observe(partition, held, held.replica().status());
+            startReplica(partition, false);
             due.add(partition);
         }
         inventory.publish(problem().orElse(""));
@@ -288,7 +287,10 @@ final class Agent {
             return Optional.empty();
         }
         starts++;
-        return Optional.of(startReplica(partition, mayFound));
+        HeldReplica held = startReplica(partition, mayFound);
+        // Rule 4: the replica gets no list, and so no data, while the report lacks it. The rest of the round may hang.
+        inventory.publish(problem().orElse(""));
+        return Optional.of(held);
     }
 
     /** Rule 2: a node that knows of the founding takes part in no other, whatever a directory says. */
@@ -303,7 +305,9 @@ final class Agent {
     private HeldReplica startReplica(int partition, boolean mayFound) throws IOException {
         // A start that fails may leave data behind.
         inventory.put(Holding.newBuilder().setPartition(partition).build());
-        return replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
+        HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
+        observe(partition, held, held.replica().status());
+        return held;
     }
 
     /** Decides whether the replica serves, and notes it for the directory. Returns whether it is a ready member at rest. */

@@ -109,6 +109,28 @@ class PartitionLossTest extends PartitionedTest {
         addToAll(cluster.member(1), 2);
     }
 
+    /** Otherwise the directory would take a voter with data for an empty node, and could return it after a removal. */
+    @Test
+    void noCopyReturnsToANodeWhoseAgentHangs() {
+        prepare(2);
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+            if (partition == 1) {
+                cluster.node(number).takes(Duration.ofSeconds(15));
+            }
+            return new Tally();
+        });
+        cluster.wipe(3);
+        cluster.boot(3);
+        cluster.run(10_000);
+        assertThat(holders(cluster.awaitPlacement(any -> true)).get(0))
+                .containsExactly(PartitionedCluster.n(1), PartitionedCluster.n(2));
+        cluster.awaitSettled();
+        assertThat(cluster.deletions()).contains("n3 " + cluster.group(0));
+        addToAll(cluster.member(3), 2);
+    }
+
     @Test
     void aLostDiskIsFilledAgainWhileThePartitionSleeps() {
         prepare(1);
