@@ -93,8 +93,8 @@ final class OtherDirectories {
     Optional<String> advice(String self) {
         if (!successors().isEmpty()) {
             return Optional.of(self + " serves nothing, because a restore has replaced its partitions on "
-                    + successors() + ". Delete the data of " + self
-                    + "; or, to keep it, take those nodes from the wanted members");
+                    + successors() + ". If that restore was a test, delete the data of those nodes, or take them"
+                    + " from the wanted members. Otherwise delete the data of " + self);
         }
         return nodes.isEmpty()
                 ? Optional.empty()

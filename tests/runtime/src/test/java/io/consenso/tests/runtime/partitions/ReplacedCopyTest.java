@@ -85,6 +85,31 @@ class ReplacedCopyTest extends PartitionedTest {
         addToAll(cluster.client(1), 3);
     }
 
+    /** The nodes see the same as after a real restore beside a majority that was cut off. Only the operator knows more. */
+    @Test
+    void aLiveClusterThatWantsTheNodesOfATestRestoreSaysHowItContinues() {
+        prepare(1);
+        cluster.found(1, 2, 3);
+        byte[] backup = cluster.backup(0);
+        addToAll(cluster.member(1), 1);
+        cluster.simulation
+                .network()
+                .partition(IntStream.of(4, 5, 6).mapToObj(node -> cluster.node(node).peer()).toList());
+        cluster.restore(4, 0, backup);
+        cluster.want(4, 5, 6);
+        cluster.boot(4, 5, 6);
+        cluster.until(() -> cluster.running().contains(4) && cluster.on(4).health().isReady());
+        addToAll(cluster.member(4), 1);
+
+        cluster.want(1, 2, 3, 4, 5, 6);
+        cluster.simulation.network().heal();
+        awaitAdvice(1, "If that restore was a test, delete the data of those nodes");
+        cluster.wipe(4, 5, 6);
+        cluster.boot(4, 5, 6);
+        cluster.awaitSettled();
+        addToAll(cluster.member(4), 2);
+    }
+
     /** Restores the partition on a new node, and lets the former holder return. */
     private void replace(int former, int successor, int... others) {
         byte[] backup = cluster.backup(0);
