@@ -342,7 +342,8 @@ public final class Autopilot implements AutoCloseable {
             List<Step> steps = List.of();
             if (isLive) {
                 steps = now.own().phase() == Standing.Phase.MEMBER
-                        ? new Steering(now, status.leader(), options.settleNanos(), source instanceof ApprovedMembers).next()
+                        ? new Steering(now, status.leader(), options.settleNanos(), source instanceof ApprovedMembers)
+                                .next()
                         : List.of(new Entering(now).next());
                 boolean isApproved = !(source instanceof ApprovedMembers approving)
                         || approving.approves(

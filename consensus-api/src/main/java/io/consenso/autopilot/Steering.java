@@ -193,7 +193,9 @@ final class Steering {
     }
 
     private boolean awaitsSuccessor(PeerId peer) {
-        return replaces && members.isVoter(peer) && members.voters().size() == wanted.members().size();
+        return replaces
+                && members.isVoter(peer)
+                && members.voters().size() == wanted.members().size();
     }
 
     /**

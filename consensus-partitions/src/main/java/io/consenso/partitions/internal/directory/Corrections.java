@@ -60,7 +60,9 @@ final class Corrections {
      */
     private static boolean explains(Row row, List<String> voters) {
         return Table.named(row).containsAll(voters)
-                && row.getHoldersList().stream().filter(row.getWantedList()::contains).allMatch(voters::contains);
+                && row.getHoldersList().stream()
+                        .filter(row.getWantedList()::contains)
+                        .allMatch(voters::contains);
     }
 
     /** Returns whether the group of this leader takes the place of the one in the row. */

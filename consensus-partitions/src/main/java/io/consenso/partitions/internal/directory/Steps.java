@@ -46,7 +46,8 @@ final class Steps {
         mayFound = mayFound(round);
         spread = Comparator.comparingLong(this::pairsInOneZone)
                 .thenComparingLong(this::silent)
-                .thenComparingLong(wanted -> -wanted.stream().filter(plan.zones()::containsKey).count());
+                .thenComparingLong(wanted ->
+                        -wanted.stream().filter(plan.zones()::containsKey).count());
     }
 
     /** Rule 2: partitions are founded only while no node knows that they were. That needs the word of each wanted node. */
@@ -93,7 +94,8 @@ final class Steps {
         if (!row.getHoldersList().containsAll(surplus)) {
             // The plan has changed during a step, so the copy that was to be replaced stays.
             Set<String> kept = Table.named(row);
-            kept.removeIf(node -> surplus.contains(node) && !row.getHoldersList().contains(node));
+            kept.removeIf(
+                    node -> surplus.contains(node) && !row.getHoldersList().contains(node));
             return withWanted(row, kept);
         }
         // A step may never end if it needs a node that is gone.
@@ -137,7 +139,8 @@ final class Steps {
                 .filter(node -> isClean(row, node) || isStillHolder(row, node))
                 .filter(node ->
                         receiving.getOrDefault(node, 0) < MOVES_MAX && sending.getOrDefault(leader, 0) < MOVES_MAX)
-                .map(node -> Stream.concat(row.getWantedList().stream(), Stream.of(node)).toList())
+                .map(node -> Stream.concat(row.getWantedList().stream(), Stream.of(node))
+                        .toList())
                 .flatMap(more -> more.size() > target.size() ? withoutOne(more, surplus) : Stream.of(more))
                 .min(spread);
         next.ifPresent(wanted -> count(row, leader, wanted.get(wanted.size() - 1)));
@@ -156,7 +159,8 @@ final class Steps {
 
     private static Stream<List<String>> withoutOne(List<String> wanted, List<String> surplus) {
         return surplus.stream()
-                .map(leaving -> wanted.stream().filter(node -> !node.equals(leaving)).toList());
+                .map(leaving ->
+                        wanted.stream().filter(node -> !node.equals(leaving)).toList());
     }
 
     private long pairsInOneZone(List<String> wanted) {

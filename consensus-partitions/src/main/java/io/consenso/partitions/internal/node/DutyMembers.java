@@ -32,7 +32,7 @@ final class DutyMembers implements ApprovedMembers {
         return now;
     }
 
-    /** Rules 1 and 4: with other members, the same list could remove a copy first, or add one that was just removed. */
+    /** Rule 4: with other members, the same list could add a copy that was just removed. */
     @Override
     public boolean approves(Set<PeerId> wanted, long membersIndex) {
         Given now = given;

@@ -89,7 +89,9 @@ record NodeHealth(
                 return new Health(false, health.problem().map(problem -> settings.group(partition) + ": " + problem));
             }
             Duty duty = duties.get(partition);
-            if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty, hasHadShare) || awaitsSuccessor(duty, held)) {
+            if (duty == null
+                    ? held.phase() == Standing.Phase.MEMBER
+                    : isNeeded(duty, hasHadShare) || awaitsSuccessor(duty, held)) {
                 health.problem()
                         .or(() -> held.serves() ? Optional.empty() : Optional.of("the directory has not confirmed it"))
                         .ifPresent(problem -> problems.put(partition, problem));

@@ -231,8 +231,11 @@ final class Recovery {
         if (random.nextInt(3) == 0) {
             within(random.nextInt(8), () -> false);
         }
-        String zone = shape.zone(joining.filter(any -> random.nextInt(4) > 0).orElseGet(() -> Shape.oneOf(random, before)));
-        List<PeerId> lost = shape.nodes().stream().filter(node -> shape.zone(node).equals(zone)).toList();
+        String zone =
+                shape.zone(joining.filter(any -> random.nextInt(4) > 0).orElseGet(() -> Shape.oneOf(random, before)));
+        List<PeerId> lost = shape.nodes().stream()
+                .filter(node -> shape.zone(node).equals(zone))
+                .toList();
         operator.note("the zone " + zone + " is lost");
         operator.count(joining.isPresent() ? "zones lost during a move" : "zones lost at another time");
         boolean crashes = random.nextBoolean();
@@ -241,16 +244,23 @@ final class Recovery {
         } else {
             simulation.network().partition(lost);
         }
-        PeerId asked = Shape.oneOf(random, before.stream().filter(node -> !lost.contains(node)).toList());
+        PeerId asked = Shape.oneOf(
+                random, before.stream().filter(node -> !lost.contains(node)).toList());
         serves("without the zone " + zone, callers.member(asked).orElseThrow());
         within(random.nextInt(INTERVALS_OF_PATIENCE), () -> false);
         serves("some time without the zone " + zone, callers.member(asked).orElseThrow());
         require(
-                within(INTERVALS_TO_SERVE, () -> cluster.placement(asked, shape.interval()).isPresent()),
+                within(
+                        INTERVALS_TO_SERVE,
+                        () -> cluster.placement(asked, shape.interval()).isPresent()),
                 "without the zone " + zone + ", the directory does not answer");
         simulation.network().heal();
-        lost.stream().filter(any -> crashes).forEach(node -> simulation.node(node).restart());
-        require(within(INTERVALS_TO_REST, this::isAtRest), "the partitions do not come to rest after the loss of a zone");
+        lost.stream()
+                .filter(any -> crashes)
+                .forEach(node -> simulation.node(node).restart());
+        require(
+                within(INTERVALS_TO_REST, this::isAtRest),
+                "the partitions do not come to rest after the loss of a zone");
     }
 
     /** Returns a node that a change at this stage adds to one of the groups. */

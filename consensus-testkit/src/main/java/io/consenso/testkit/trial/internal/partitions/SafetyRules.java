@@ -210,7 +210,10 @@ final class SafetyRules {
                         "rule 1: a copy leaves before its successor has come, from " + before,
                         this);
                 // An only copy hands over to its successor, which must vote for that.
-                require(voters <= Math.max(2, shape.copies()), "rule 1: a copy is added beside the one that it replaces", this);
+                require(
+                        voters <= Math.max(2, shape.copies()),
+                        "rule 1: a copy is added beside the one that it replaces",
+                        this);
             }
         }
 

@@ -78,7 +78,10 @@ record Shape(
     /** Returns whether the copies can be placed on these nodes so that no zone has half of them. */
     boolean survivesZone(Set<PeerId> wanted) {
         Map<String, Long> sizes = wanted.stream().collect(Collectors.groupingBy(this::zone, Collectors.counting()));
-        return sizes.values().stream().mapToLong(size -> Math.min(size, (copies - 1) / 2)).sum() >= copies;
+        return sizes.values().stream()
+                        .mapToLong(size -> Math.min(size, (copies - 1) / 2))
+                        .sum()
+                >= copies;
     }
 
     Partitions.Builder configure(Partitions.Builder builder, PeerId node) {

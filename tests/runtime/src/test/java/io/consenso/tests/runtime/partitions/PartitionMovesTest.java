@@ -87,10 +87,9 @@ class PartitionMovesTest extends PartitionedTest {
         // The replacement is not decided, because n4 does not catch up.
         cluster.simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(PartitionedCluster.n(4)) && group.equals(cluster.group(0))
-                                ? FrameFilter.Verdict.DROP
-                                : FrameFilter.Verdict.DELIVER);
+                .filter((from, to, group, frame) -> to.equals(PartitionedCluster.n(4)) && group.equals(cluster.group(0))
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
         cluster.want(1, 2, 4);
         cluster.boot(4);
         cluster.until(() -> cluster.replicasOf(cluster.group(0))

@@ -94,11 +94,14 @@ class ReplacedCopyTest extends PartitionedTest {
         addToAll(cluster.member(1), 1);
         cluster.simulation
                 .network()
-                .partition(IntStream.of(4, 5, 6).mapToObj(node -> cluster.node(node).peer()).toList());
+                .partition(IntStream.of(4, 5, 6)
+                        .mapToObj(node -> cluster.node(node).peer())
+                        .toList());
         cluster.restore(4, 0, backup);
         cluster.want(4, 5, 6);
         cluster.boot(4, 5, 6);
-        cluster.until(() -> cluster.running().contains(4) && cluster.on(4).health().isReady());
+        cluster.until(
+                () -> cluster.running().contains(4) && cluster.on(4).health().isReady());
         addToAll(cluster.member(4), 1);
 
         cluster.want(1, 2, 3, 4, 5, 6);

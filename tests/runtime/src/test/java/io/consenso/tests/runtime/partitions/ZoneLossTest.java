@@ -38,7 +38,8 @@ class ZoneLossTest extends PartitionedTest {
             cluster.boot(4);
             assertThat(cluster.simulation.runUntil(
                             () -> cluster.replicasOf(cluster.group(partition))
-                                    .anyMatch(replica -> stage.test(replica.status().membership())),
+                                    .anyMatch(replica ->
+                                            stage.test(replica.status().membership())),
                             PartitionedCluster.LONG))
                     .isTrue();
             cluster.crash(zone);
@@ -72,8 +73,8 @@ class ZoneLossTest extends PartitionedTest {
         prepare(1);
         List<String> zones = List.of("a", "b", "c", "c", "d", "a");
         List<Set<PeerId>> voters = new ArrayList<>();
-        cluster.settings = (number, builder) -> builder.zone(zones.get(number - 1))
-                .listener(partition -> new ReplicaListener() {
+        cluster.settings =
+                (number, builder) -> builder.zone(zones.get(number - 1)).listener(partition -> new ReplicaListener() {
                     @Override
                     public void onMembership(Membership members) {
                         if (members.index() > 0) {
@@ -85,7 +86,8 @@ class ZoneLossTest extends PartitionedTest {
         cluster.found(4, 5, 6);
         assertThat(voters.stream().distinct())
                 .hasSize(4)
-                .allSatisfy(nodes -> assertThat(nodes.stream().map(node -> zones.get(PartitionedCluster.number(node) - 1)))
+                .allSatisfy(nodes -> assertThat(
+                                nodes.stream().map(node -> zones.get(PartitionedCluster.number(node) - 1)))
                         .hasSize(3)
                         .doesNotHaveDuplicates());
     }
@@ -118,9 +120,16 @@ class ZoneLossTest extends PartitionedTest {
         prepare(1);
         int leader = PartitionedCluster.number(
                 cluster.found(1, 2, 3).partitions().get(0).leader().orElseThrow());
-        int[] staying = Stream.of(1, 2, 3).filter(node -> node != leader).mapToInt(node -> node).toArray();
+        int[] staying = Stream.of(1, 2, 3)
+                .filter(node -> node != leader)
+                .mapToInt(node -> node)
+                .toArray();
         replaceWithoutCatchingUp(staying[0], staying[1], 4);
-        assertThat(cluster.awaitPlacement(any -> true).partitions().get(0).leader().orElseThrow())
+        assertThat(cluster.awaitPlacement(any -> true)
+                        .partitions()
+                        .get(0)
+                        .leader()
+                        .orElseThrow())
                 .isNotEqualTo(n(leader));
         assertThat(cluster.on(leader).health().isReady()).isTrue();
         cluster.crash(staying);
