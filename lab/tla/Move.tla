@@ -26,7 +26,7 @@ Empty == 0
 NoDuty == [index |-> 0, wanted |-> {}]
 
 VARIABLES
-  log,       \* the committed members: the voters, and at most one node that is joining
+  log,       \* the committed members: the voters, at most one node that is joining, and the voter that it replaces
   decided,   \* the next voters while they decide together with the old ones, or {}
   lost,      \* the members that have lost their disk
   deleted,   \* the members that have deleted their data
@@ -48,7 +48,7 @@ directory == <<row, said, target>>
 vars == <<group, away, copy, agents, directory, late, budget, past>>
 
 Init ==
-  /\ log = <<[voters |-> Founders, joining |-> {}]>>
+  /\ log = <<[voters |-> Founders, joining |-> {}, leaving |-> {}]>>
   /\ decided = {} /\ lost = {} /\ deleted = {} /\ away = {} /\ late = {}
   /\ copy = [n \in Nodes |-> IF n \in Founders THEN 1 ELSE None]
   /\ duty = [n \in Nodes |-> IF n \in Founders THEN [index |-> 1, wanted |-> Founders] ELSE NoDuty]
@@ -70,9 +70,9 @@ InSync == {n \in Nodes \ away : copy[n] = Last}
 -----------------------------------------------------------------------------
 (* The engine. *)
 
-Commit(voters, joining) ==
+Commit(voters, joining, leaving) ==
   LET members == voters \cup joining
-  IN /\ log' = Append(log, [voters |-> voters, joining |-> joining])
+  IN /\ log' = Append(log, [voters |-> voters, joining |-> joining, leaving |-> leaving])
      /\ copy' = [n \in Nodes |-> IF n \in InSync \cap members THEN Last + 1 ELSE copy[n]]
      /\ decided' = {}
      /\ lost' = lost \cap members
@@ -83,10 +83,12 @@ Decide(voters) == decided' = voters /\ UNCHANGED <<log, lost, deleted, copy, pas
 
 CatchUp(n) == copy' = [copy EXCEPT ![n] = Last] /\ UNCHANGED <<group, past>>
 
+IsCaughtUp == Joining \subseteq InSync
+
 Engine ==
   \/ \E n \in (MembersAt(Last) \cap Answering) \ (InSync \cup lost \cup deleted) : CatchUp(n)
-  \/ decided = {} /\ Joining # {} /\ Joining \subseteq InSync /\ Decide(MembersAt(Last))
-  \/ decided # {} /\ IsMajority(InSync, decided) /\ Commit(decided, {})
+  \/ decided = {} /\ Joining # {} /\ IsCaughtUp /\ Decide(MembersAt(Last) \ log[Last].leaving)
+  \/ decided # {} /\ IsMajority(InSync, decided) /\ Commit(decided, {}, {})
 
 (* The autopilot of the leader: Steering. It may take any of the possible steps. *)
 
@@ -95,6 +97,9 @@ AllAgree(wanted) == \A n \in Answering \cap (MembersAt(Last) \cup wanted) : list
 (* DutyMembers.approves *)
 IsApproved(given) == Last <= given.index
 
+Replaced(wanted) == IF Cardinality(Voters) < Cardinality(wanted) THEN {{}} ELSE {{n} : n \in Voters \ wanted}
+AwaitsSuccessor(wanted) == Cardinality(Voters) = Cardinality(wanted)
+
 Leaving(wanted) ==
   LET failed == Voters \ (wanted \cup InSync)
       isWorthWaiting == /\ Cardinality(failed) = 1
@@ -102,7 +107,7 @@ Leaving(wanted) ==
                         /\ Cardinality(Voters) <= Cardinality(wanted)
                         /\ wanted \cap Answering \subseteq Voters
   IN (Voters \cap (lost \cup deleted) \cap Answering)
-       \cup (IF isWorthWaiting THEN {} ELSE failed)
+       \cup (IF isWorthWaiting \/ AwaitsSuccessor(wanted) THEN {} ELSE failed)
        \cup (IF wanted \subseteq Voters \cap InSync THEN Voters \ wanted ELSE {})
 
 Autopilot ==
@@ -110,9 +115,10 @@ Autopilot ==
   /\ \E given \in {list[leader] : leader \in Voters \cap InSync} \ {NoDuty} :
        /\ AllAgree(given.wanted)
        /\ IF Joining # {}
-          THEN ~(Joining \subseteq (given.wanted \cap Answering) \ (lost \cup deleted)) /\ Commit(Voters, {})
+          THEN ~(Joining \subseteq (given.wanted \cap Answering) \ (lost \cup deleted)) /\ Commit(Voters, {}, {})
           ELSE /\ IsApproved(given)
-               /\ \/ \E n \in (given.wanted \cap Answering) \ Voters : Commit(Voters, {n})
+               /\ \/ \E n \in (given.wanted \cap Answering) \ Voters :
+                       \E old \in Replaced(given.wanted) : Commit(Voters, {n}, old)
                   \/ \E n \in Leaving(given.wanted) : Decide(Voters \ {n})
 
 Partition ==
@@ -130,9 +136,7 @@ Silent == {n \in Nodes : said[n] = "silent"}
 (* Corrections.follow, for a leader that reports the members with this index. *)
 IsOld(i) == i < row.index
 AddsOnlyWanted(voters) == voters \subseteq Holders \cup row.wanted
-LacksData(n) == said[n] \in {"nothing", "empty"}
-RemovesNoMore(voters) == voters \subseteq row.wanted
-KeepsWanted(voters) == \A n \in (Holders \cap row.wanted) \ voters : LacksData(n) /\ RemovesNoMore(voters)
+KeepsWanted(voters) == Holders \cap row.wanted \subseteq voters
 IsExplained(voters) == row.isConfirmed /\ AddsOnlyWanted(voters) /\ KeepsWanted(voters)
 
 Correct(i) ==
@@ -144,23 +148,26 @@ Correct(i) ==
 (* Steps. *)
 MayBegin == Holders = row.wanted \/ Surplus \cap Silent # {}
 IsAdded == row.wanted \subseteq Holders
+Kept == Holders
 MayJoin(n) == said[n] = "nothing" \/ (n \in Holders \ Silent)
+
+TakeBack == row' = [row EXCEPT !.wanted = (@ \ Surplus) \cup Kept]
 
 Grow ==
   \E n \in target \ row.wanted :
     /\ MayBegin /\ MayJoin(n)
-    /\ row' = [row EXCEPT !.wanted = @ \cup {n}]
+    /\ IF Cardinality(row.wanted) < Cardinality(target) THEN row' = [row EXCEPT !.wanted = @ \cup {n}]
+       ELSE IsAdded /\ \E old \in Surplus : row' = [row EXCEPT !.wanted = (@ \cup {n}) \ {old}]
 
 Shrink ==
-  \E n \in IF Surplus \ Holders # {} THEN Surplus \ Holders
-           ELSE IF ~(MayBegin /\ IsAdded) THEN {}
-           ELSE IF Surplus \cap Silent # {} THEN Surplus \cap Silent ELSE Surplus :
-    row' = [row EXCEPT !.wanted = @ \ {n}]
+  /\ MayBegin /\ IsAdded
+  /\ \E n \in IF Surplus \cap Silent # {} THEN Surplus \cap Silent ELSE Surplus : row' = [row EXCEPT !.wanted = @ \ {n}]
 
 Step ==
   /\ row.isConfirmed
   /\ \E n \in Nodes : said[n] \in {"empty", "data"}
-  /\ IF Cardinality(row.wanted) > Copies THEN Shrink ELSE Grow
+  /\ IF Surplus \ Holders # {} THEN TakeBack
+     ELSE IF Cardinality(row.wanted) > Cardinality(target) THEN Shrink ELSE Grow
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
 -----------------------------------------------------------------------------
@@ -197,6 +204,13 @@ Exchange(nodes) ==
   /\ said' = [n \in Nodes |-> IF n \in nodes THEN Holding(n) ELSE said[n]]
   /\ late' = {message \in late : ~IsOvertaken(message, nodes)}
   /\ Visit(nodes, DutyOf)
+
+(* DirectoryLink repeats the last report while the agent hangs. *)
+Repeat(n) ==
+  /\ closing[n] = 0 /\ said[n] = "silent"
+  /\ said' = [said EXCEPT ![n] = "empty"]
+  /\ late' = {message \in late : ~IsOvertaken(message, {n})}
+  /\ UNCHANGED <<group, away, copy, agents, row, target, budget, past>>
 
 Revisit(nodes) == Visit(nodes, LAMBDA n : duty[n]) /\ UNCHANGED <<said, late>>
 
@@ -273,7 +287,7 @@ EndController ==
   /\ UNCHANGED <<group, away, copy, agents, target, past>>
 
 (* Round.isConfirmed: the restored directory has another history. *)
-Restored(i) == [index |-> i, wanted |-> MembersAt(i), isConfirmed |-> FALSE]
+Restored(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, isConfirmed |-> FALSE]
 MayRestore == TRUE
 
 Delay(nodes) ==
@@ -305,13 +319,18 @@ Next ==
   \/ \E i \in Deposed \cap 1..(Last - 1) : Correct(i)
   \/ decided # {} /\ \E nodes \in Batches : Revisit(nodes)
   \/ \E n \in away : Return(n)
+  \/ \E n \in Nodes \ away : Repeat(n)
 
 -----------------------------------------------------------------------------
 DataOnMajority == IsMajority({n \in Nodes : copy[n] = Last} \cup lost, Voters)
 
 VoterKeepsData == deleted \cap (Voters \cup decided) = {}
 
-AddsFirst == Cardinality(Voters) >= Copies - past.losses
+AddsFirst ==
+  /\ Cardinality(Voters) >= Copies - past.losses
+  /\ \A n \in decided \ Voters : copy[n] = Last \/ n \in lost
+
+NoExtraVoter == \E planned \in Targets : Cardinality(Voters) <= Cardinality(planned)
 
 ReturnsClean == Joining \cap past.removed = {}
 
@@ -322,5 +341,5 @@ NeverStuck ==
   \/ HasArrived
   \/ ENABLED <<Progress>>_vars
 
-Goal == Report(budget = [plans |-> 0, faults |-> 0] /\ HasArrived /\ Last > 3 * Plans)
+Goal == Report(budget = [plans |-> 0, faults |-> 0] /\ HasArrived /\ Last > 2 * Plans)
 =============================================================================

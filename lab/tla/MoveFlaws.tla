@@ -8,6 +8,10 @@ Always2(a, b) == TRUE
 Never1(a) == FALSE
 Never2(a, b) == FALSE
 
+Nobody == {}
+
+ReplacesNobody(wanted) == {{}}
+
 TrustsDuty(n, i) == i = 0
 
 AnyThatAnswers(n) == n \notin Silent
@@ -18,7 +22,10 @@ NoTickets(message, nodes) == ~message.isReport /\ DOMAIN message.content \cap no
 
 NoSequence(message, nodes) == message.isReport /\ DOMAIN message.content \cap nodes # {}
 
-TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i), isConfirmed |-> TRUE]
+TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, isConfirmed |-> TRUE]
+
+TrustsEmptyReport(voters) ==
+  \A n \in (Holders \cap row.wanted) \ voters : said[n] \in {"nothing", "empty"} /\ voters \subseteq row.wanted
 
 ExplainsAll(voters) == row.isConfirmed
 

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * Decides on a member how the members change next. Only the leader takes the step; the others show it.
  *
  * <p>Each step adds or removes one voter, and depends only on the present situation, so the next leader continues. A member
- * with a new storage is removed, and is then missing like any other. For {@link ApprovedMembers}, a step can also replace one.
+ * with a new storage is removed, and is then missing like any other. For {@link ApprovedMembers}, a step can also
+ * replace a voter.
  */
 final class Steering {
     private static final String REMEDY = "Give them their disks back. Otherwise stop all processes, and run consenso"

@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Plants a bug against each safety rule of partitions. The module is the same for all engines. */
 final class PartitionMutantTest extends MutantTest {
+    private static final String STEERING = "io/consenso/autopilot/Steering.java";
+
     PartitionMutantTest() {
         super(TestedRaft.class, mutants(), PartitionProbe.class);
     }
@@ -19,10 +21,33 @@ final class PartitionMutantTest extends MutantTest {
         return List.of(
                 mutant(
                         "copy-leaves-first",
-                        "A partition adds a copy before it removes one.",
+                        "A copy leaves only when its successor comes.",
                         "Steps",
-                        "if (row.getWantedCount() > target.size()) {",
-                        "if (!surplus.isEmpty() && row.getWantedCount() > 1 && row.getWantedCount() >= target.size()) {"),
+                        "} else if (row.getWantedCount() > target.size()) {",
+                        "} else if (!surplus.isEmpty() && row.getWantedCount() > 1 && row.getWantedCount() >= target.size()) {"),
+                new Mutant(
+                                "silent-copy-leaves-first",
+                                "A silent copy stays until its successor has caught up.",
+                                STEERING,
+                                "!awaitsSuccessor(peer)",
+                                "true")
+                        .foundBy("ZoneLossTest#aSilentCopyStaysUntilItsSuccessorHasCaughtUp"),
+                new Mutant(
+                        "copy-is-added-first", "One change replaces a copy.", STEERING, "added.without(old)", "added"),
+                mutant(
+                                "any-copy-is-replaced",
+                                "Each set of voters on the way survives the loss of a zone.",
+                                "Steps",
+                                "zone(other).equals(zone(node))",
+                                "true")
+                        .foundBy("ZoneLossTest#allVotersOnTheWayToOtherZonesAreInThreeZones"),
+                mutant(
+                                "report-lacks-a-replica",
+                                "A node reports a replica before that can get data.",
+                                "Agent",
+                                "inventory.publish(problem().orElse(\"\"));\n        return Optional.of(held);",
+                                "return Optional.of(held);")
+                        .foundBy("PartitionLossTest#noCopyReturnsToANodeWhoseAgentHangs"),
                 mutant(
                         "serves-during-the-founding",
                         "A partition serves only after the directory has stored the ids.",
@@ -52,9 +77,9 @@ final class PartitionMutantTest extends MutantTest {
                                 "removed-copy-stays-wanted",
                                 "A row does not want a copy that the partition has removed.",
                                 "Corrections",
-                                "&& !voters.contains(node))",
-                                "&& false)")
-                        .foundBy("LateChangeTest#theCopyIsDeletedAndReturnsIfItsSuccessorWasOnlyCutOff"),
+                                ".allMatch(voters::contains)",
+                                ".allMatch(node -> true)")
+                        .foundBy("PartitionLossTest#noCopyReturnsToANodeWhoseAgentHangs"),
                 mutant(
                         "new-clients-need-the-directory",
                         "Without the directory, partitions serve, restart and are found.",
