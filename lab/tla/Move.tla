@@ -334,6 +334,8 @@ NoExtraVoter == \E planned \in Targets : Cardinality(Voters) <= Cardinality(plan
 
 ReturnsClean == Joining \cap past.removed = {}
 
+NoDetour == Last <= 1 + 2 * Plans
+
 HasArrived == Voters = target /\ Joining = {} /\ decided = {} /\ target \subseteq InSync /\ Answering = target
 
 NeverStuck ==
