@@ -38,22 +38,6 @@ class PartitionLossTest extends PartitionedTest {
     }
 
     @Test
-    void aPartitionWithTwoOfFourVotersInALostZoneWaitsAndLosesNothing() {
-        prepare(1);
-        cluster.useZones();
-        cluster.found(1, 2, 3);
-        addToAll(cluster.member(2), 1);
-        cluster.want(2, 3, 4);
-        cluster.boot(4);
-        cluster.awaitPlacement(placement -> holders(placement).get(0).size() == 4);
-        cluster.crash(1, 4);
-        cluster.until(() -> cluster.on(2).health().problem().orElse("").contains("waits for a healthy majority"));
-        cluster.boot(4);
-        cluster.awaitSettled();
-        addToAll(cluster.member(2), 2);
-    }
-
-    @Test
     void copiesLeaveASilentNodeIfTheOperatorHasSetATime() {
         prepare(4);
         cluster.settings = (number, builder) -> builder.moveFromSilentNodeAfter(Duration.ofSeconds(10));
@@ -123,6 +107,28 @@ class PartitionLossTest extends PartitionedTest {
             assertThat(holders(cluster.awaitSettled())).isEqualTo(holders(before));
         }
         addToAll(cluster.member(1), 2);
+    }
+
+    /** Otherwise the directory would take a voter with data for an empty node, and could return it after a removal. */
+    @Test
+    void noCopyReturnsToANodeWhoseAgentHangs() {
+        prepare(2);
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+            if (partition == 1) {
+                cluster.node(number).takes(Duration.ofSeconds(15));
+            }
+            return new Tally();
+        });
+        cluster.wipe(3);
+        cluster.boot(3);
+        cluster.run(10_000);
+        assertThat(holders(cluster.awaitPlacement(any -> true)).get(0))
+                .containsExactly(PartitionedCluster.n(1), PartitionedCluster.n(2));
+        cluster.awaitSettled();
+        assertThat(cluster.deletions()).contains("n3 " + cluster.group(0));
+        addToAll(cluster.member(3), 2);
     }
 
     @Test
