@@ -182,10 +182,7 @@ public final class Controller {
             plan = Optional.of(round.isFounded() ? next.withLeaders(round, rows) : next);
         }
         publish(new Overview(round, plan, obstacle));
-        log(
-                round,
-                nodes,
-                plan.map(known -> new Steps(round, known, nodes).apply(rows)).orElse(rows));
+        log(round, nodes, new Steps(round, plan, nodes, zones.keySet()).apply(rows));
     }
 
     private List<Row> corrected(Round round) {

@@ -8,6 +8,7 @@ import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.Members;
 import io.consenso.partitions.proto.Row;
 import java.util.List;
+import java.util.Set;
 
 /** Brings a row in line with what its partition has committed. The partition is always right. */
 final class Corrections {
@@ -50,8 +51,23 @@ final class Corrections {
         } else if (members.getIndex() < row.getMembersIndex()) {
             return row;
         }
-        boolean isExplained = round.isConfirmed(row) && !row.getRestoring() && explains(row, members.getVotersList());
-        return isExplained ? copy(row, leader).build() : reset(row, leader).build();
+        if (!round.isConfirmed(row) || row.getRestoring()) {
+            return reset(row, leader).build();
+        }
+        List<String> voters = members.getVotersList();
+        return (explains(row, voters) ? copy(row, leader) : reset(row, leader))
+                .addAllLost(lost(row, voters))
+                .build();
+    }
+
+    /** Returns the wanted holders that have left, until they or others have filled their places. */
+    private static List<String> lost(Row row, List<String> voters) {
+        Set<String> former = Table.holdersAndLost(row);
+        return former.stream()
+                .filter(node -> !voters.contains(node) && former.containsAll(voters))
+                .filter(node ->
+                        row.getWantedList().contains(node) || row.getLostList().contains(node))
+                .toList();
     }
 
     /**
@@ -107,6 +123,7 @@ final class Corrections {
         return row.toBuilder()
                 .setIdentity(leader.getIdentity())
                 .setMembersIndex(leader.getMembers().getIndex())
+                .clearLost()
                 .clearHolders()
                 .addAllHolders(leader.getMembers().getVotersList());
     }
@@ -127,7 +144,7 @@ final class Corrections {
     private Row withBackup(Row row) {
         List<String> backups = survey.at(row.getPartition(), Holding.Stage.RESTORED);
         return backups.size() == 1 && hasHeardAll && !survey.hasGroup(row.getPartition())
-                ? begin(row.toBuilder().clearHolders(), backups)
+                ? begin(row.toBuilder().clearHolders().clearLost(), backups)
                         .setRestoring(true)
                         .build()
                 : row;

@@ -159,7 +159,7 @@ final class Overview {
 
     /**
      * Returns the nodes that partitions with too few copies wait for. Before the first backup is in use, these are all.
-     * Otherwise only a plan names some, so a disagreement during a rollout makes no node unready.
+     * Otherwise only a plan or a lost copy names some, so a disagreement during a rollout makes no other node unready.
      */
     private Set<String> awaited() {
         Predicate<Row> hasData = row -> survey.of(row.getPartition()).values().stream()
@@ -167,10 +167,12 @@ final class Overview {
         if (rows().noneMatch(row -> survey.hasGroup(row.getPartition())) && rows().anyMatch(hasData)) {
             return survey.nodes().keySet();
         }
+        Predicate<Row> canGrow = hasData.and(row -> row.getWantedList().stream().allMatch(survey::answers));
         Set<String> awaited = new TreeSet<>();
+        rows().filter(row -> row.getLostCount() > 0).filter(canGrow).forEach(row -> awaited.addAll(row.getLostList()));
         plan.ifPresent(known -> rows().filter(row ->
                         row.getHoldersCount() < known.target(row.getPartition()).size())
-                .filter(hasData.and(row -> row.getWantedList().stream().allMatch(survey::answers)))
+                .filter(canGrow)
                 .forEach(row -> known.target(row.getPartition()).stream()
                         .filter(node -> !row.getHoldersList().contains(node))
                         .forEach(awaited::add)));

@@ -42,8 +42,7 @@ record Plan(
     static Plan of(Round round, Map<String, String> zones, List<Row> rows) {
         Planner planner = new Planner(zones);
         int copies = round.settings().copies();
-        List<List<String>> current =
-                rows.stream().map(row -> List.copyOf(row.getWantedList())).toList();
+        List<List<String>> current = rows.stream().map(Table::refilled).toList();
         return new Plan(
                 zones,
                 Set.of(),

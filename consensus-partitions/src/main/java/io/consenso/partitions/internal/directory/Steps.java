@@ -25,8 +25,9 @@ final class Steps {
 
     private final Round round;
     private final Survey survey;
-    private final Plan plan;
+    private final Optional<Plan> plan;
     private final Map<String, NodeEntry> nodes;
+    private final Set<String> eligible;
     private final boolean mayFound;
 
     /** Orders lists. Zones count first, so that the partition survives the loss of one after each step. */
@@ -38,16 +39,17 @@ final class Steps {
     /** The nodes that have not reported a copy that they should receive. */
     private final Set<String> starting = new HashSet<>();
 
-    Steps(Round round, Plan plan, Map<String, NodeEntry> nodes) {
+    Steps(Round round, Optional<Plan> plan, Map<String, NodeEntry> nodes, Set<String> eligible) {
         this.round = round;
         this.plan = plan;
         this.nodes = nodes;
+        this.eligible = eligible;
         survey = round.survey();
         mayFound = mayFound(round);
         spread = Comparator.comparingLong(this::pairsInOneZone)
                 .thenComparingLong(this::silent)
-                .thenComparingLong(wanted ->
-                        -wanted.stream().filter(plan.zones()::containsKey).count());
+                .thenComparingLong(
+                        wanted -> -wanted.stream().filter(eligible::contains).count());
     }
 
     /** Rule 2: partitions are founded only while no node knows that they were. That needs the word of each wanted node. */
@@ -80,8 +82,25 @@ final class Steps {
         receiving.merge(joining, 1, Integer::sum);
     }
 
+    /** A lost copy returns to its node first. The plan may be missing for long, or may need a silent node. */
     private Row step(Row row) {
-        List<String> target = plan.target(row.getPartition());
+        if (!eligible.containsAll(row.getLostList())) {
+            return row.toBuilder()
+                    .clearLost()
+                    .addAllLost(row.getLostList().stream()
+                            .filter(eligible::contains)
+                            .toList())
+                    .build();
+        }
+        List<String> refilled = Table.refilled(row);
+        boolean refills = row.getLostList().stream().anyMatch(node -> refilled.contains(node) && survey.answers(node))
+                && round.isFounded();
+        return refills
+                ? step(row, refilled)
+                : plan.map(known -> step(row, known.target(row.getPartition()))).orElse(row);
+    }
+
+    private Row step(Row row, List<String> target) {
         Optional<String> leader = survey.leader(row);
         if (mayFound && row.getPartition() != Names.DIRECTORY && !survey.hasGroup(row.getPartition())) {
             return withFounders(row, target);

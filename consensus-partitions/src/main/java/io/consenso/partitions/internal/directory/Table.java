@@ -41,6 +41,20 @@ public record Table(long version, TableHeader header, SortedMap<Integer, Row> ro
                 .toList();
     }
 
+    static Set<String> holdersAndLost(Row row) {
+        Set<String> nodes = new TreeSet<>(row.getHoldersList());
+        nodes.addAll(row.getLostList());
+        return nodes;
+    }
+
+    /** Returns the list of the row with the nodes of its lost copies, unless another node comes in their place. */
+    static List<String> refilled(Row row) {
+        return List.copyOf(
+                row.getLostCount() > 0 && holdersAndLost(row).containsAll(row.getWantedList())
+                        ? holdersAndLost(row)
+                        : row.getWantedList());
+    }
+
     static Set<String> named(Row row) {
         Set<String> named = new TreeSet<>(row.getHoldersList());
         named.addAll(row.getWantedList());
