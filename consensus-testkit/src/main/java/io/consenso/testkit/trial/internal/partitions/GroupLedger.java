@@ -31,6 +31,7 @@ final class GroupLedger {
 
     private final List<GroupIdentity> identities = new ArrayList<>();
     private Optional<Membership> committed = Optional.empty();
+    private long votersIndex = -1;
 
     /** A replica as it was last seen. It outlasts its process. */
     record Copy(Standing standing, Membership members, Optional<GroupIdentity> identity) {}
@@ -60,7 +61,14 @@ final class GroupLedger {
             committed = Optional.empty();
         }
         if (isCurrent(copy) && copy.members().index() > index()) {
+            Set<PeerId> before = voters();
             committed = Optional.of(copy.members());
+            boolean changesVoters = !voters().equals(before)
+                    || copy.members()
+                            .change()
+                            .filter(change -> !change.voters().equals(before))
+                            .isPresent();
+            votersIndex = changesVoters ? index() : votersIndex;
         }
     }
 
@@ -99,6 +107,11 @@ final class GroupLedger {
         return committed.map(Membership::index).orElse(-1L);
     }
 
+    /** Returns the index of the last members that have begun or ended a change of the voters. New addresses are none. */
+    long votersIndex() {
+        return votersIndex;
+    }
+
     Set<PeerId> voters() {
         return committed.<Set<PeerId>>map(Membership::voters).orElse(Set.of());
     }
@@ -122,6 +135,12 @@ final class GroupLedger {
         return meant == 0
                 ? haveLostData.contains(peer)
                 : copy == null || copy.standing().storageId() != meant;
+    }
+
+    /** Returns how many nodes have lost a copy, and are no voters of these members. */
+    int lostOutside(Membership members) {
+        return (int)
+                haveLostData.stream().filter(peer -> !members.isVoter(peer)).count();
     }
 
     /** Returns whether all voters that decide, or may soon, have a majority with data even without these nodes. */

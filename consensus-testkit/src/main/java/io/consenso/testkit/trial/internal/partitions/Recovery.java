@@ -279,7 +279,7 @@ final class Recovery {
         PeerId silent = Shape.oneOf(random, rules.partition(0).voters());
         operator.note(silent + " falls silent");
         operator.count(shape.silence().isPresent() ? "silent nodes with a time" : "silent nodes without a time");
-        List<Long> before = rules.groups().map(GroupLedger::index).toList();
+        List<Long> before = rules.groups().map(GroupLedger::votersIndex).toList();
         simulation.network().isolate(silent);
         // Its last report may be an interval old.
         int quiet = shape.silence()
@@ -288,7 +288,10 @@ final class Recovery {
         require(
                 !within(
                         quiet,
-                        () -> !rules.groups().map(GroupLedger::index).toList().equals(before)),
+                        () -> !rules.groups()
+                                .map(GroupLedger::votersIndex)
+                                .toList()
+                                .equals(before)),
                 "rule 6: the silence of " + silent + " moves a copy");
         Set<PeerId> others = new TreeSet<>(lists.newest());
         others.remove(silent);

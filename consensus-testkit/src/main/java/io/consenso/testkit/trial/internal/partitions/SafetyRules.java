@@ -167,6 +167,12 @@ final class SafetyRules {
 
         void checkMembers() {
             ledger.committed().ifPresent(now -> {
+                if (checked.isEmpty()) {
+                    // A lost founder can be removed before the group has an id, and so before the ledger knows members.
+                    unreplaced = Math.min(
+                            ledger.lostOutside(now),
+                            Math.max(0, shape.copies() - now.voters().size()));
+                }
                 checked.filter(before -> before.index() < now.index()).ifPresent(before -> compare(before, now));
                 checked = Optional.of(now);
             });
