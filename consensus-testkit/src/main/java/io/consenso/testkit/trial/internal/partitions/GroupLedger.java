@@ -99,6 +99,13 @@ final class GroupLedger {
         return identities;
     }
 
+    /** Returns whether the group has an id, or was formed and has lost its majority before it got one. */
+    boolean hasBegun() {
+        boolean isFormed =
+                copies.values().stream().anyMatch(copy -> copy.standing().phase() == Standing.Phase.MEMBER);
+        return !identities.isEmpty() || (isFormed && !survivesWithout(Set.of()));
+    }
+
     Optional<Membership> committed() {
         return committed;
     }

@@ -312,7 +312,7 @@ final class Operator {
     }
 
     boolean mayDeleteDirectory() {
-        return !rules.directory().identities().isEmpty() && isKnownWithout(Set.of());
+        return rules.directory().hasBegun() && isKnownWithout(Set.of());
     }
 
     void deleteDirectory() {
