@@ -139,7 +139,7 @@ public final class NettyTransport implements Transport {
         try {
             endpoint = Endpoint.of(options, keys(options));
         } catch (Throwable t) {
-            stop(loops);
+            stopAndWait(loops);
             throw t;
         }
         try {
@@ -461,6 +461,10 @@ public final class NettyTransport implements Transport {
     /** Closes the sockets, then stops the event loops. In the other order, Netty sometimes leaves sockets open. */
     private static void stop(Endpoint endpoint, EventLoops loops) {
         close(endpoint.channels()).awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        stopAndWait(loops);
+    }
+
+    private static void stopAndWait(EventLoops loops) {
         stop(loops).awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

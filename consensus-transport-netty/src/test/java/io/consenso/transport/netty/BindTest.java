@@ -73,6 +73,25 @@ class BindTest {
                 .hasMessageContaining("nowhere.invalid");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusedStartHasEndedItsEventLoops(boolean isForItsKeys) throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var options = NettyOptions.builder(A, Map.of(A, (InetSocketAddress) taken.getLocalSocketAddress()));
+            if (isForItsKeys) {
+                options.tlsKeys(() -> null);
+            }
+            for (int i = 0; i < 20; i++) {
+                EventLoops loops = EventLoops.start(2, Duration.ZERO, new LoopThread.Factory("consenso-transport-a"));
+
+                assertThatThrownBy(() -> NettyTransport.bind(options.build(), Resolver.SYSTEM, loops))
+                        .hasMessageContaining(isForItsKeys ? "cannot use TLS" : "cannot listen on");
+
+                assertThat(loops.group().isTerminated()).isTrue();
+            }
+        }
+    }
+
     @Test
     void portZeroTakesAnyFreeOne() throws IOException {
         try (NettyTransport transport = NettyTransport.bind(A, Map.of(A, ANY))) {

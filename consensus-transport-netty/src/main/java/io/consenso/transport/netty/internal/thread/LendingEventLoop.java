@@ -96,7 +96,8 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     protected void run() {
         try {
             first = Thread.currentThread();
-            if (first instanceof LoopThread thread) {
+            // Netty also starts an unused event loop, only to end it.
+            if (first instanceof LoopThread thread && !isShuttingDown()) {
                 thread.lendWith(this, this::lend);
                 threads.execute(this::runSecond);
             }

@@ -69,7 +69,7 @@ public final class RespServer implements Closeable {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
             throw new IOException("cannot listen on " + HostPort.show(address) + ": "
                     + bound.cause().getMessage());
         }
