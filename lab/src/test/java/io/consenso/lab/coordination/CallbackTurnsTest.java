@@ -156,6 +156,43 @@ class CallbackTurnsTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 95, 105, 400})
+    void aCallbackThatClosesTheReplicaEndsAllFutures(int afterMillis) {
+        start();
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        process.run(() -> replica.batch(() -> {
+            all.add(propose().thenRun(() -> {
+                process.takes(ofMillis(afterMillis));
+                all.add(propose());
+                all.add(replica.query(Bytes.EMPTY, ReadMode.LOCAL));
+                replica.close();
+            }));
+            all.add(then(propose(), () -> true));
+            all.add(then(replica.query(Bytes.EMPTY), () -> true));
+        }));
+        simulation.run(ofSeconds(1));
+        assertThat(all).hasSize(5).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void repliesBehindACallbackThatNeverReturnsKeepTheirOrder() {
+        start();
+        List<Integer> order = new ArrayList<>();
+        process.run(() -> {
+            var unused = propose().thenRun(() -> process.takes(ofHours(1)));
+        });
+        for (int i = 0; i < 300; i++) {
+            int number = i;
+            process.run(() -> {
+                var unused = then(propose(), () -> order.add(number));
+            });
+            simulation.run(ofMillis(1));
+        }
+        simulation.run(ofMillis(300));
+        assertThat(order).hasSize(300).isSorted();
+    }
+
     /** These callbacks are too quick to get more lanes, so the limit of the lanes refuses nothing. */
     @Test
     @Tag("long")
