@@ -44,6 +44,7 @@ class BlockedReplicaTest {
     private static final Duration LEASE = Duration.ofSeconds(2);
     private static final Duration FOR_EVER = Duration.ofHours(1);
     private static final Bytes OWN = Bytes.ofUtf8("of the application");
+    private static final Bytes SLOW = Bytes.ofUtf8("takes a millisecond");
     private static final Bytes FAILING = Bytes.ofUtf8("fails");
 
     private final Simulation simulation = new Simulation(1);
@@ -80,6 +81,9 @@ class BlockedReplicaTest {
         private Bytes answer(Bytes request, Supplier<Bytes> ofCoordination) {
             if (request.equals(FAILING)) {
                 throw new IllegalArgumentException("expected by the test");
+            } else if (request.equals(SLOW)) {
+                process.takes(Duration.ofMillis(1));
+                return SLOW;
             }
             return request.equals(OWN) ? OWN : ofCoordination.get();
         }
@@ -130,6 +134,31 @@ class BlockedReplicaTest {
         submit(40, () -> send(request), Duration.ofMillis(90));
         assertIsKept(held);
         assertThat(begun).isEqualTo(40);
+    }
+
+    @Test
+    void callbacksThatQueryAgainAndAgainCostNoGrant() {
+        start(new Mixed());
+        Grant held = lockOnReplica();
+        process.run(() -> IntStream.range(0, 8).forEach(i -> queryForEver()));
+        assertIsKept(held);
+        assertThat(begun).isGreaterThan(1_000);
+    }
+
+    @Test
+    void callbacksThatQueryAgainAndAgainStopNoCommandOfAReplicaWithoutLeases() {
+        start(new Mixed());
+        process.run(this::queryForEver);
+        simulation.run(Duration.ofMillis(50));
+        assertThat(cluster.await(process.call(() -> replica.propose(OWN)), Duration.ofMillis(50)))
+                .isEqualTo(OWN);
+    }
+
+    private void queryForEver() {
+        var unused = replica.query(SLOW, ReadMode.LOCAL).thenRun(() -> {
+            begun++;
+            queryForEver();
+        });
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.spi.Host;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Submits the tasks of the apply lane that call the application's code, and measures their duration. Thread-safe. */
 final class ApplyTasks {
@@ -18,6 +19,9 @@ final class ApplyTasks {
     private final Runnable runningHandedOver;
     private final Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
 
+    /** Whether a run of the handed-over tasks is submitted and has not begun. */
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
     /** Whether the last task was short. */
     private volatile boolean isQuick = true;
 
@@ -29,7 +33,7 @@ final class ApplyTasks {
 
     /**
      * @param afterHandedOver runs after each task of {@link #handOver}
-     * @param afterLast runs when no such task is left
+     * @param afterLast runs after each run of such tasks
      */
     ApplyTasks(Host host, ReplicaHost.HaltingLane lane, Runnable afterHandedOver, Runnable afterLast) {
         this.host = host;
@@ -66,9 +70,15 @@ final class ApplyTasks {
      */
     void handOver(Runnable task) {
         handedOver.add(task);
-        submit(runningHandedOver, false);
+        schedule();
         if (isClosed) {
             runAfterClose();
+        }
+    }
+
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            submit(runningHandedOver, false);
         }
     }
 
@@ -82,10 +92,21 @@ final class ApplyTasks {
         runHandedOver();
     }
 
+    /** Runs only the tasks that wait now. Otherwise a steady stream of queries would keep entries from being applied. */
     private void runHandedOver() {
-        for (Runnable task = handedOver.poll(); task != null; task = handedOver.poll()) {
-            task.run();
-            afterHandedOver.run();
+        isScheduled.set(false);
+        try {
+            for (int left = handedOver.size(); left > 0; left--) {
+                Runnable task = handedOver.poll();
+                if (task != null) {
+                    task.run();
+                    afterHandedOver.run();
+                }
+            }
+        } catch (Throwable t) {
+            // The replica halts, and the other tasks must end their futures.
+            schedule();
+            throw t;
         }
         afterLast.run();
     }
