@@ -29,7 +29,6 @@ import io.consenso.Status;
 import io.consenso.ViewableState;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.EngineFactory;
-import io.consenso.internal.calls.Leases;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Host;
@@ -81,7 +80,6 @@ public final class Replica implements GroupCalls, AutoCloseable {
 
     static {
         ReplicaFigures.findWith(replica -> ((Replica) replica).running.figures());
-        Leases.declareWith(replica -> ((Replica) replica).running.keepLeases());
     }
 
     Replica(Node node, String group, RunningReplica running) {

@@ -2,11 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.calls;
 
-import io.consenso.GroupCalls;
-import java.util.Objects;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-
 /**
  * The feature of a state machine whose commands renew leases. Its replica waits only briefly for callbacks, because the
  * renewals of all processes wait with it.
@@ -14,17 +9,20 @@ import org.jspecify.annotations.Nullable;
 public final class Leases {
     public static final Leases FEATURE = new Leases();
 
-    private static volatile @Nullable Consumer<GroupCalls> declaring;
+    private static volatile Runnable declaring = () -> {};
 
     private Leases() {}
 
-    /** Called once, by the class of the replicas. */
-    public static void declareWith(Consumer<GroupCalls> action) {
+    /** Called once, before the first replica starts. */
+    public static void declareWith(Runnable action) {
         declaring = action;
     }
 
-    /** Has the effect of the feature on this replica, also if a wrapper of its state machine hides the feature. */
-    public static void declare(GroupCalls replica) {
-        Objects.requireNonNull(declaring).accept(replica);
+    /**
+     * Has the effect of the feature on the replica that calls the state machine on this thread, if there is one. Call it in
+     * {@code apply} and {@code restore}: a wrapper can hide the feature, but no lease reaches the state in another way.
+     */
+    public static void declare() {
+        declaring.run();
     }
 }

@@ -104,6 +104,7 @@ public final class CoordinationMachine implements StateMachine {
 
     @Override
     public synchronized Bytes apply(Command command) {
+        Leases.declare();
         recent.add(command);
         events.begin(command.index());
         CoordinationReply.Builder reply = CoordinationReply.newBuilder();
@@ -266,6 +267,7 @@ public final class CoordinationMachine implements StateMachine {
 
     @Override
     public synchronized void restore(InputStream in) throws IOException {
+        Leases.declare();
         WaitQueues newQueues = new WaitQueues(this::next, limits, observers);
         CountersAndMaps newValues = new CountersAndMaps(this::next, limits, observers);
         StateEnd end = MachineSnapshot.read(in, newQueues, newValues);

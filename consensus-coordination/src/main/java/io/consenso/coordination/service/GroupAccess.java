@@ -9,7 +9,6 @@ import io.consenso.ReadMode;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
-import io.consenso.internal.calls.Leases;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.Replica;
 import java.util.Optional;
@@ -34,7 +33,6 @@ record GroupAccess(
     }
 
     static GroupAccess of(Replica replica) {
-        Leases.declare(replica);
         return new GroupAccess(
                 command -> LibraryCalls.make(() -> replica.propose(command)),
                 query -> LibraryCalls.make(() -> replica.query(query, ReadMode.LINEARIZABLE)),

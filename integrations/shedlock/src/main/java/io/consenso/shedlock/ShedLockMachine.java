@@ -50,6 +50,7 @@ public final class ShedLockMachine implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
+        Leases.declare();
         long now = command.timeMillis();
         return LockCommand.decode(command.payload())
                 .map(decoded -> apply(decoded, now))
@@ -140,6 +141,7 @@ public final class ShedLockMachine implements StateMachine {
 
     @Override
     public void restore(InputStream in) throws IOException {
+        Leases.declare();
         try {
             read(new DataInputStream(in));
         } catch (EOFException e) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that no callback of a replica costs a lease that the replica renews. */
 class BlockedReplicaTest {
@@ -184,9 +185,10 @@ class BlockedReplicaTest {
         assertThat(begun).isOne();
     }
 
-    @Test
-    void aCallbackOfAMemberCostsNoGrantOfARemoteClient() {
-        start(machine);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCallbackOfAMemberCostsNoGrantOfARemoteClient(boolean isWrapped) {
+        start(isWrapped ? new Mixed() : machine);
         SimulatedNode remote = cluster.node(PeerId.of("remote"));
         remote.start();
         simulation.run(Duration.ofMillis(1));

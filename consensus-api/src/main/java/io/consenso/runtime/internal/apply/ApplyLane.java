@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.apply;
 
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
 import io.consenso.ReplicatedState;
@@ -43,12 +44,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 
 /**
  * Runs the state machine on the apply lane. Applies committed entries in order, and runs queries, snapshots and the work
  * of a leader between them.
  */
 public final class ApplyLane {
+    private static final Logger LOG = ForeignText.logger(ApplyLane.class);
     private static final long SLICE_BYTES = 1 << 20;
 
     private final ReplicaContext context;
@@ -150,14 +153,24 @@ public final class ApplyLane {
                 position::get,
                 this::mayCapture,
                 outcomes::awaitsSeal);
-        installation = new Installation(context, lane, position, capture, features, new FromInstallation());
+        installation = new Installation(context, lane, requests, position, capture, features, new FromInstallation());
         if (machine.feature(Leases.class).isPresent()) {
             keepLeases();
         }
+        requests.onLeasesDeclared(this::keepHiddenLeases);
     }
 
-    /** Limits the wait for callbacks from now on; see {@link CallbackTurns}. Any thread. */
-    public void keepLeases() {
+    private void keepHiddenLeases() {
+        keepLeases();
+        LOG.warn(
+                "{}: the state machine wraps one of coordination or ShedLock, and hides its features. So after each start, a"
+                        + " callback that blocks before the first request for a lock stops this replica. Let feature() also"
+                        + " offer the features of the wrapped machine",
+                context.name());
+    }
+
+    /** Limits the wait for callbacks from now on; see {@link CallbackTurns}. */
+    private void keepLeases() {
         requests.proposals().completeIn(new CallbackTurns(context, requests, lane, position::index, () -> committed));
     }
 

@@ -7,6 +7,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
@@ -19,6 +20,7 @@ final class Installation {
 
     private final ReplicaContext context;
     private final Host.Lane lane;
+    private final LocalRequests requests;
     private final AppliedPosition position;
     private final StateCapture capture;
     private final StateFeatures features;
@@ -46,12 +48,14 @@ final class Installation {
     Installation(
             ReplicaContext context,
             Host.Lane lane,
+            LocalRequests requests,
             AppliedPosition position,
             StateCapture capture,
             StateFeatures features,
             Events events) {
         this.context = context;
         this.lane = lane;
+        this.requests = requests;
         this.position = position;
         this.capture = capture;
         this.features = features;
@@ -112,7 +116,8 @@ final class Installation {
 
     /** Restores the snapshot on the calling thread. Nothing may read the state. */
     void restoreNow(SnapshotStore.Stored snapshot) throws IOException {
-        capture.restore(snapshot);
+        // The batch lets the state declare its leases.
+        requests.batch(() -> capture.restore(snapshot));
         position.reach(snapshot.meta().index(), snapshot.meta().epoch());
         features.digest().reached(position.index(), context.node().host().nanoTime());
         features.publish(position.index());

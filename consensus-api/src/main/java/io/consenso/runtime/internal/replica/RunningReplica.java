@@ -89,11 +89,6 @@ public final class RunningReplica implements ServedReplica {
         return figures;
     }
 
-    /** Limits the wait for callbacks from now on, because this replica renews leases. */
-    public void keepLeases() {
-        apply.keepLeases();
-    }
-
     public CompletableFuture<Bytes> propose(Bytes command) {
         CompletableFuture<Bytes> future = requests.newFuture();
         try {

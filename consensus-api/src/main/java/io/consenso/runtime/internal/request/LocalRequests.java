@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.request;
 
 import io.consenso.Bytes;
 import io.consenso.RequestFuture;
+import io.consenso.internal.calls.Leases;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -26,12 +27,23 @@ public final class LocalRequests {
     /** Requests that expire within this time share one run of the loop lane. */
     static final long PRECISION_NANOS = Duration.ofMillis(20).toNanos();
 
+    static {
+        // A replica applies and restores in a batch, so it needs no other note on the thread.
+        Leases.declareWith(() -> {
+            LocalRequests caller = BATCH.get();
+            if (caller != null && caller.turns() == null) {
+                caller.whenLeasesDeclared.run();
+            }
+        });
+    }
+
     private final Proposals proposals;
     private final OwnSession session;
     private final Reads reads;
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
     private final Consumer<Wake> loop;
+    private Runnable whenLeasesDeclared = () -> {};
 
     /** Whether and how the loop lane must run for a new request. */
     public enum Wake {
@@ -128,6 +140,11 @@ public final class LocalRequests {
     /** Returns what completes the futures of the application for the apply lane. Null unless this replica renews leases. */
     public @Nullable CallbackTurns turns() {
         return proposals.turns();
+    }
+
+    /** Sets what {@link Leases#declare} does while there are no {@link #turns}. Call it before the replica starts. */
+    public void onLeasesDeclared(Runnable action) {
+        whenLeasesDeclared = action;
     }
 
     /** Returns the future for a request of the calling thread. */
