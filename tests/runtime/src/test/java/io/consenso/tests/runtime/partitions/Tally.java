@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** Counts commands, and emits each count. A negative command sets a timer that counts after so many milliseconds. */
-public final class Tally extends TypedStateMachine<Long, Bytes, Long, Long> {
+public class Tally extends TypedStateMachine<Long, Bytes, Long, Long> {
     public static final Schema<Long, Bytes, Long, Long> SCHEMA =
             Schema.of(Codec.LONG, Codec.LONG).withEvents(Codec.LONG);
 
