@@ -77,8 +77,8 @@ final class PartitionMutantTest extends MutantTest {
                                 "removed-copy-stays-wanted",
                                 "A row does not want a copy that the partition has removed.",
                                 "Corrections",
-                                ".allMatch(voters::contains)",
-                                ".allMatch(node -> true)")
+                                ".noneMatch(row.getWantedList()::contains)",
+                                ".noneMatch(node -> false)")
                         .foundBy("PartitionLossTest#noCopyReturnsToANodeWhoseAgentHangs"),
                 mutant(
                         "new-clients-need-the-directory",

@@ -60,14 +60,11 @@ final class Corrections {
                 .build();
     }
 
-    /** Returns the wanted holders that have left, until they or others have filled their places. */
+    /** Returns the holders that have left without a successor, until they or others have filled their places. */
     private static List<String> lost(Row row, List<String> voters) {
-        Set<String> former = Table.holdersAndLost(row);
-        return former.stream()
-                .filter(node -> !voters.contains(node) && former.containsAll(voters))
-                .filter(node ->
-                        row.getWantedList().contains(node) || row.getLostList().contains(node))
-                .toList();
+        Set<String> former = Table.holdersAnd(row, row.getLostList());
+        boolean isPlanned = voters.equals(row.getWantedList());
+        return former.containsAll(voters) ? Table.without(isPlanned ? row.getLostList() : former, voters) : List.of();
     }
 
     /**
@@ -76,9 +73,7 @@ final class Corrections {
      */
     private static boolean explains(Row row, List<String> voters) {
         return Table.named(row).containsAll(voters)
-                && row.getHoldersList().stream()
-                        .filter(row.getWantedList()::contains)
-                        .allMatch(voters::contains);
+                && Table.without(row.getHoldersList(), voters).stream().noneMatch(row.getWantedList()::contains);
     }
 
     /** Returns whether the group of this leader takes the place of the one in the row. */

@@ -58,6 +58,10 @@ final class Overview {
         return IntStream.range(0, round.settings().count()).mapToObj(round.table()::row);
     }
 
+    private Set<String> having(Row row) {
+        return survey.of(row.getPartition()).keySet();
+    }
+
     private Stream<String> lost() {
         if (!round.isFounded() || (round.isPatient() && !round.hasHeardAll())) {
             return Stream.empty();
@@ -95,13 +99,10 @@ final class Overview {
     }
 
     private Stream<String> silent() {
-        return listed(round.list().members().keySet().stream()
-                        .filter(node -> !survey.answers(node))
-                        .toList())
-                .map(silent ->
-                        silent + " do not report; start them with the same name and number of partitions, or take them"
-                                + " from the wanted members")
-                .stream();
+        Set<String> wanted = round.list().members().keySet();
+        return listed(Table.without(wanted, survey.nodes().keySet())).stream()
+                .map(silent -> silent + " do not report; start them with the same name and number of partitions, or"
+                        + " take them from the wanted members");
     }
 
     private Stream<String> ofNodes() {
@@ -131,26 +132,16 @@ final class Overview {
 
     /** While a copy joins, the others only wait for it, so it alone knows whether the move is stuck. */
     private Optional<String> whyStuck(Row row) {
-        Map<String, Holding> held = survey.of(row.getPartition());
-        List<String> stalled = held.entrySet().stream()
-                .filter(each -> !each.getValue().getProblem().isEmpty()
-                        && !each.getValue().getHalted())
-                .map(Map.Entry::getKey)
-                .toList();
+        Map<String, Holding> stalled = new TreeMap<>(survey.of(row.getPartition()));
+        stalled.values().removeIf(copy -> copy.getProblem().isEmpty() || copy.getHalted());
         if (stalled.isEmpty() || survey.leader(row).isEmpty()) {
             return Optional.empty();
         } else if (row.getHoldersList().equals(row.getWantedList())) {
-            return listed(stalled.stream()
-                            .filter(node -> !row.getHoldersList().contains(node))
-                            .toList())
+            return listed(Table.without(stalled.keySet(), row.getHoldersList()))
                     .map(left -> left + " cannot delete the old copy; they must reach " + row.getHoldersList());
         }
-        List<String> joining = row.getWantedList().stream()
-                .filter(node -> !row.getHoldersList().contains(node))
-                .toList();
-        return stalled.containsAll(joining)
-                ? Optional.of(held.entrySet().stream()
-                        .filter(each -> stalled.contains(each.getKey()))
+        return stalled.keySet().containsAll(Table.joining(row))
+                ? Optional.of(stalled.entrySet().stream()
                         .map(each -> each.getKey() + ": "
                                 + ForeignText.line(each.getValue().getProblem()))
                         .collect(Collectors.joining("; ")))
@@ -167,15 +158,21 @@ final class Overview {
         if (rows().noneMatch(row -> survey.hasGroup(row.getPartition())) && rows().anyMatch(hasData)) {
             return survey.nodes().keySet();
         }
-        Predicate<Row> canGrow = hasData.and(row -> row.getWantedList().stream().allMatch(survey::answers));
         Set<String> awaited = new TreeSet<>();
-        rows().filter(row -> row.getLostCount() > 0).filter(canGrow).forEach(row -> awaited.addAll(row.getLostList()));
+        if (!rows().filter(hasData).allMatch(round::isConfirmed)) {
+            // Any node without a partition may be a holder that has lost its disk.
+            awaited.addAll(survey.nodes().keySet());
+            rows().forEach(row -> awaited.removeAll(having(row)));
+        }
+        // A lost copy counts until its place is filled, also if it was leaving.
+        rows().filter(hasData.and(round::isConfirmed)).forEach(row -> {
+            awaited.addAll(row.getLostList());
+            awaited.addAll(Table.without(row.getHoldersList(), having(row)));
+        });
         plan.ifPresent(known -> rows().filter(row ->
                         row.getHoldersCount() < known.target(row.getPartition()).size())
-                .filter(canGrow)
-                .forEach(row -> known.target(row.getPartition()).stream()
-                        .filter(node -> !row.getHoldersList().contains(node))
-                        .forEach(awaited::add)));
+                .filter(hasData.and(row -> row.getWantedList().stream().allMatch(survey::answers)))
+                .forEach(row -> awaited.addAll(Table.without(known.target(row.getPartition()), row.getHoldersList()))));
         return awaited;
     }
 
@@ -187,7 +184,7 @@ final class Overview {
         for (Row row : round.table().rows().values()) {
             if (round.isConfirmed(row)) {
                 Duty duty = duty(row, mayFound);
-                Stream.concat(row.getWantedList().stream(), survey.of(row.getPartition()).keySet().stream())
+                Stream.concat(row.getWantedList().stream(), having(row).stream())
                         .distinct()
                         .flatMap(node -> Stream.ofNullable(duties.get(node)))
                         .forEach(list -> list.add(duty));

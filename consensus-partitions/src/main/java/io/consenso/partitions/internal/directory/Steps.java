@@ -3,6 +3,7 @@
 package io.consenso.partitions.internal.directory;
 
 import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.NodeEntry;
 import io.consenso.partitions.proto.Row;
 import java.util.Collection;
@@ -60,77 +61,76 @@ final class Steps {
     /** Returns the rows after their steps, in the same order. Partitions that lack a copy are served first. */
     List<Row> apply(List<Row> rows) {
         for (Row row : rows) {
-            // A move that waits for a silent node must not hold up the others.
             survey.leader(row)
-                    .ifPresent(leader -> row.getWantedList().stream()
-                            .filter(node -> !row.getHoldersList().contains(node) && survey.answers(node))
+                    .ifPresent(leader -> Table.joining(row).stream()
+                            .filter(survey::answers)
                             .forEach(node -> count(row, leader, node)));
         }
         SortedMap<Integer, Row> next = new TreeMap<>();
         rows.stream()
-                .sorted(Comparator.comparingLong(row ->
-                        row.getHoldersList().stream().filter(survey::answers).count()))
-                .forEachOrdered(row -> next.put(row.getPartition(), step(row)));
+                .sorted(Comparator.comparingLong(this::answeringHolders))
+                .forEachOrdered(row -> next.put(row.getPartition(), step(withEligibleLost(row))));
         return List.copyOf(next.values());
     }
 
+    /** A move that waits for a silent node, or for one that cannot take the copy, must not hold up those to others. */
     private void count(Row row, String leader, String joining) {
-        if (!survey.of(row.getPartition()).containsKey(joining)) {
+        Holding copy = survey.of(row.getPartition()).get(joining);
+        if (copy == null) {
             starting.add(joining);
         }
-        sending.merge(leader, 1, Integer::sum);
+        if (copy == null || (copy.getProblem().isEmpty() && copy.getStage() != Holding.Stage.NOT_STARTED)) {
+            sending.merge(leader, 1, Integer::sum);
+        }
         receiving.merge(joining, 1, Integer::sum);
     }
 
-    /** A lost copy returns to its node first. The plan may be missing for long, or may need a silent node. */
+    private Row withEligibleLost(Row row) {
+        List<String> lost =
+                row.getLostList().stream().filter(eligible::contains).toList();
+        return row.toBuilder().clearLost().addAllLost(lost).build();
+    }
+
     private Row step(Row row) {
-        if (!eligible.containsAll(row.getLostList())) {
-            return row.toBuilder()
-                    .clearLost()
-                    .addAllLost(row.getLostList().stream()
-                            .filter(eligible::contains)
-                            .toList())
-                    .build();
+        Optional<List<String>> target = target(row);
+        if (mayFound && row.getPartition() != Names.DIRECTORY && !survey.hasGroup(row.getPartition())) {
+            return target.map(founders -> withFounders(row, founders)).orElse(row);
         }
+        return survey.leader(row)
+                .filter(leader -> round.isConfirmed(row) && !row.getRestoring())
+                .flatMap(leader -> target.flatMap(known -> nextList(row, known, leader)))
+                .map(wanted -> withWanted(row, wanted))
+                .orElse(row);
+    }
+
+    /** A lost copy returns to its node first. The plan may be missing for long, or may need a silent node. */
+    private Optional<List<String>> target(Row row) {
         List<String> refilled = Table.refilled(row);
         boolean refills = row.getLostList().stream().anyMatch(node -> refilled.contains(node) && survey.answers(node))
                 && round.isFounded();
-        return refills
-                ? step(row, refilled)
-                : plan.map(known -> step(row, known.target(row.getPartition()))).orElse(row);
+        return refills ? Optional.of(refilled) : plan.map(known -> known.target(row.getPartition()));
     }
 
-    private Row step(Row row, List<String> target) {
-        Optional<String> leader = survey.leader(row);
-        if (mayFound && row.getPartition() != Names.DIRECTORY && !survey.hasGroup(row.getPartition())) {
-            return withFounders(row, target);
-        } else if (leader.isEmpty() || !round.isConfirmed(row) || row.getRestoring()) {
-            return row;
-        }
-        List<String> surplus = row.getWantedList().stream()
-                .filter(node -> !target.contains(node))
-                .toList();
-        if (!row.getHoldersList().containsAll(surplus)) {
+    private Optional<List<String>> nextList(Row row, List<String> target, String leader) {
+        List<String> surplus = Table.without(row.getWantedList(), target);
+        List<String> abandoned = Table.without(surplus, row.getHoldersList());
+        if (!abandoned.isEmpty()) {
             // The plan has changed during a step, so the copy that was to be replaced stays.
-            Set<String> kept = Table.named(row);
-            kept.removeIf(
-                    node -> surplus.contains(node) && !row.getHoldersList().contains(node));
-            return withWanted(row, kept);
-        }
-        // A step may never end if it needs a node that is gone.
-        boolean mayBegin = row.getHoldersList().equals(row.getWantedList())
-                || !surplus.stream().allMatch(survey::answers);
-        // Rule 1: no further holder leaves until the partition has committed the last addition.
-        boolean mayLeave = row.getHoldersList().containsAll(row.getWantedList());
-        if (!mayBegin || (!mayLeave && row.getWantedCount() >= target.size())) {
-            return row;
+            return Optional.of(Table.without(Table.named(row), abandoned));
+        } else if (!mayBegin(row, target, surplus)) {
+            return Optional.empty();
         } else if (row.getWantedCount() > target.size()) {
             return withoutOne(row.getWantedList(), surplus)
-                    .min(Comparator.comparingLong(this::silent).thenComparing(spread))
-                    .map(wanted -> withWanted(row, wanted))
-                    .orElse(row);
+                    .min(Comparator.comparingLong(this::silent).thenComparing(spread));
         }
-        return grow(row, target, surplus, leader.get());
+        return grow(row, target, surplus, leader);
+    }
+
+    private boolean mayBegin(Row row, List<String> target, List<String> surplus) {
+        // A step may never end if it needs a node that is gone.
+        boolean isOver = row.getHoldersList().equals(row.getWantedList()) || silent(surplus) > 0;
+        // Rule 1: no further holder leaves until the partition has committed the last addition.
+        return isOver && (Table.joining(row).isEmpty() || row.getWantedCount() < target.size());
     }
 
     /** Keeps each founder that may have begun, unless it is neither wanted nor running. */
@@ -148,13 +148,11 @@ final class Steps {
     }
 
     /** Adds a node. Rule 1: if the list is full, the node replaces a holder, which the partition does in one change. */
-    private Row grow(Row row, List<String> target, List<String> surplus, String leader) {
-        boolean lacksCopy =
-                row.getHoldersList().stream().filter(survey::answers).count() < target.size();
-        Optional<List<String>> next = target.stream()
+    private Optional<List<String>> grow(Row row, List<String> target, List<String> surplus, String leader) {
+        boolean lacksCopy = answeringHolders(row) < target.size();
+        Optional<List<String>> next = Table.without(target, row.getWantedList()).stream()
                 // One after another, or the costly steps of all moves would coincide. A busy node reports later.
                 .filter(node -> lacksCopy || !starting.contains(node))
-                .filter(node -> !row.getWantedList().contains(node))
                 .filter(node -> isClean(row, node) || isStillHolder(row, node))
                 .filter(node ->
                         receiving.getOrDefault(node, 0) < MOVES_MAX && sending.getOrDefault(leader, 0) < MOVES_MAX)
@@ -163,7 +161,7 @@ final class Steps {
                 .flatMap(more -> more.size() > target.size() ? withoutOne(more, surplus) : Stream.of(more))
                 .min(spread);
         next.ifPresent(wanted -> count(row, leader, wanted.get(wanted.size() - 1)));
-        return next.map(wanted -> withWanted(row, wanted)).orElse(row);
+        return next;
     }
 
     /** Rule 4: a partition comes to a node only after that node has reported that it has nothing of it. */
@@ -177,9 +175,7 @@ final class Steps {
     }
 
     private static Stream<List<String>> withoutOne(List<String> wanted, List<String> surplus) {
-        return surplus.stream()
-                .map(leaving ->
-                        wanted.stream().filter(node -> !node.equals(leaving)).toList());
+        return surplus.stream().map(leaving -> Table.without(wanted, List.of(leaving)));
     }
 
     private long pairsInOneZone(List<String> wanted) {
@@ -190,6 +186,10 @@ final class Steps {
 
     private String zone(String node) {
         return nodes.getOrDefault(node, NodeEntry.getDefaultInstance()).getZone();
+    }
+
+    private long answeringHolders(Row row) {
+        return row.getHoldersCount() - silent(row.getHoldersList());
     }
 
     private long silent(List<String> wanted) {

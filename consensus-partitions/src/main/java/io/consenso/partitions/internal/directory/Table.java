@@ -6,6 +6,7 @@ import io.consenso.partitions.proto.NodeEntry;
 import io.consenso.partitions.proto.Row;
 import io.consenso.partitions.proto.TableChange;
 import io.consenso.partitions.proto.TableHeader;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -41,23 +42,29 @@ public record Table(long version, TableHeader header, SortedMap<Integer, Row> ro
                 .toList();
     }
 
-    static Set<String> holdersAndLost(Row row) {
-        Set<String> nodes = new TreeSet<>(row.getHoldersList());
-        nodes.addAll(row.getLostList());
-        return nodes;
-    }
-
     /** Returns the list of the row with the nodes of its lost copies, unless another node comes in their place. */
     static List<String> refilled(Row row) {
-        return List.copyOf(
-                row.getLostCount() > 0 && holdersAndLost(row).containsAll(row.getWantedList())
-                        ? holdersAndLost(row)
-                        : row.getWantedList());
+        Set<String> former = holdersAnd(row, row.getLostList());
+        return row.getLostCount() > 0 && former.containsAll(row.getWantedList())
+                ? List.copyOf(former)
+                : row.getWantedList();
     }
 
     static Set<String> named(Row row) {
-        Set<String> named = new TreeSet<>(row.getHoldersList());
-        named.addAll(row.getWantedList());
-        return named;
+        return holdersAnd(row, row.getWantedList());
+    }
+
+    static Set<String> holdersAnd(Row row, List<String> others) {
+        Set<String> nodes = new TreeSet<>(row.getHoldersList());
+        nodes.addAll(others);
+        return nodes;
+    }
+
+    static List<String> joining(Row row) {
+        return without(row.getWantedList(), row.getHoldersList());
+    }
+
+    static List<String> without(Collection<String> nodes, Collection<String> others) {
+        return nodes.stream().filter(node -> !others.contains(node)).toList();
     }
 }

@@ -99,7 +99,8 @@ record NodeHealth(
         }
         duties.values().stream()
                 .filter(duty -> isNeeded(duty, hasHadShare)
-                        && replicas.find(duty.getPartition()).isEmpty())
+                        || (!hasHadShare && duty.getHoldersList().contains(self)))
+                .filter(duty -> replicas.find(duty.getPartition()).isEmpty())
                 .forEach(duty -> problems.put(duty.getPartition(), "not started"));
         // Rule 5: the partitions serve without the directory.
         problems.remove(Names.DIRECTORY);

@@ -5,6 +5,8 @@ package io.consenso.tests.runtime.partitions;
 import static io.consenso.tests.runtime.partitions.PartitionedCluster.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.partitions.Placement;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,6 +92,35 @@ class InterruptedMoveTest extends PartitionedTest {
         assertThat(cluster.found(new int[] {8, 9, 10}, new int[0]).directory().holders())
                 .hasSize(3);
         addToAll(cluster.member(8), 2);
+    }
+
+    @Test
+    void movesToANodeThatCannotTakeThemHoldUpNoOthers() {
+        for (boolean startsReplicas : List.of(false, true)) {
+            prepare(24);
+            cluster.settings = (number, builder) -> builder.copies(1)
+                    .options(cluster.options.version(number == 2 ? 1 : 2).build())
+                    .stateMachine(partition -> {
+                        if (number == 2 && !startsReplicas) {
+                            throw new IOException("no space");
+                        }
+                        return new Tally();
+                    });
+            cluster.found(1);
+            cluster.want(1, 2);
+            cluster.boot(2);
+            cluster.awaitPlacement(placement -> leaving(placement) == 8);
+            cluster.want(1, 2, 3);
+            cluster.boot(3);
+            cluster.run(15_000);
+            assertThat(cluster.on(3).replicas()).as(cluster::describe).hasSize(8);
+        }
+    }
+
+    private static long leaving(Placement placement) {
+        return placement.partitions().stream()
+                .filter(partition -> !partition.leaving().isEmpty())
+                .count();
     }
 
     @Test

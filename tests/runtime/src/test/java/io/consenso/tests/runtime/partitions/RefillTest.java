@@ -6,7 +6,11 @@ import static io.consenso.tests.runtime.partitions.PartitionedCluster.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.Standing;
 import io.consenso.partitions.Placement;
+import io.consenso.testkit.simulation.FrameFilter;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /** A node returns with an empty disk while something else is wrong. */
 @Tag("long")
 class RefillTest extends PartitionedTest {
+    private boolean isBroken = true;
+
     /** As a rollout does, it waits only for the health of each node. */
     private void replaceEachDisk() {
         for (int node : List.of(1, 2, 3)) {
@@ -71,5 +77,127 @@ class RefillTest extends PartitionedTest {
                         after.partitions().get(0).holders(), after.directory().holders()))
                 .as(cluster::describe)
                 .containsOnly(all);
+    }
+
+    /** Fails if the node is ready while a partition has fewer voters with data. */
+    private void assertReadyOnlyWith(int copies, int node, long millis) {
+        for (long passed = 0; passed < millis; passed += 20) {
+            cluster.run(20);
+            if (cluster.running().contains(node) && cluster.on(node).health().isReady()) {
+                all().forEach(partition -> assertThat(cluster.replicasOf(cluster.group(partition))
+                                .filter(replica -> replica.standing().phase() == Standing.Phase.MEMBER
+                                        && replica.status()
+                                                .membership()
+                                                .isVoter(replica.node().self()))
+                                .count())
+                        .as(cluster::describe)
+                        .isGreaterThanOrEqualTo(copies));
+            }
+        }
+    }
+
+    private void foundWithBrokenFourthNode(int count) {
+        prepare(count);
+        cluster.autopilots = cluster.autopilots.withInterval(Duration.ofMillis(20));
+        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+            if (number == 4 && isBroken) {
+                throw new IOException("no space");
+            }
+            return new Tally();
+        });
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+    }
+
+    private void addFourthNode() {
+        cluster.want(1, 2, 3, 4);
+        cluster.boot(4);
+        cluster.awaitPlacement(placement -> placement.partitions().stream()
+                .anyMatch(partition -> partition.leaving().contains(n(1))));
+    }
+
+    private void assertFirstNodeWaitsForTheFourth() {
+        assertReadyOnlyWith(3, 1, 5_000);
+        isBroken = false;
+        cluster.awaitSettled();
+        addToAll(cluster.member(1), 2);
+    }
+
+    @Test
+    void theLostCopyWasLeavingAndItsSuccessorIsLate() {
+        foundWithBrokenFourthNode(2);
+        addFourthNode();
+        cluster.wipe(1);
+        cluster.boot(1);
+        assertFirstNodeWaitsForTheFourth();
+    }
+
+    /** The first reply that the node gets is older than its loss. */
+    @Test
+    void allLostCopiesWereLeaving() {
+        foundWithBrokenFourthNode(1);
+        cluster.want(2, 3, 4);
+        cluster.boot(4);
+        awaitAdvice(1, "no space");
+        cluster.wipe(1);
+        cluster.boot(1);
+        assertReadyOnlyWith(3, 1, 2_000);
+    }
+
+    @Test
+    void theLostCopyBeginsToLeaveDuringItsRemoval() {
+        foundWithBrokenFourthNode(2);
+        cluster.wipe(1);
+        // The elections end first, so that both removals begin together.
+        cluster.run(3_000);
+        cluster.boot(1);
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        group.startsWith("orders.") && !group.equals(cluster.group(-1)) && isRemovingFirstNode(group)
+                                ? FrameFilter.Verdict.DROP
+                                : FrameFilter.Verdict.DELIVER);
+        assertThat(cluster.simulation.runUntil(
+                        () -> all().mapToObj(cluster::group).allMatch(this::isRemovingFirstNode),
+                        PartitionedCluster.LONG))
+                .isTrue();
+        addFourthNode();
+        cluster.simulation.network().unfilter();
+        assertFirstNodeWaitsForTheFourth();
+    }
+
+    private boolean isRemovingFirstNode(String group) {
+        return cluster.replicasOf(group)
+                .flatMap(replica -> replica.status().membership().change().stream())
+                .anyMatch(change -> change.isDecided() && !change.voters().contains(n(1)));
+    }
+
+    @Test
+    void anotherOfFiveCopiesIsSilent() {
+        prepare(2);
+        cluster.settings = (number, builder) -> builder.copies(5);
+        cluster.found(1, 2, 3, 4, 5);
+        cluster.crash(5);
+        cluster.wipe(4);
+        cluster.boot(4);
+        assertReadyOnlyWith(4, 4, 5_000);
+        assertThat(cluster.on(4).health().problem()).isEmpty();
+    }
+
+    @Test
+    void theDirectoryIsRestoredFromBeforeTheNodeCame() {
+        for (int restoring : List.of(1, 4)) {
+            prepare(2);
+            cluster.found(1, 2, 3);
+            byte[] backup = cluster.backup(-1);
+            cluster.found(new int[] {1, 2, 4}, 4);
+            cluster.crash(3);
+            cluster.wipe(4);
+            Stream.of(1, 2).forEach(node -> cluster.offline(node, storage -> storage.removeGroup(cluster.group(-1))));
+            cluster.restore(restoring, -1, backup);
+            cluster.boot(1, 2, 4);
+            assertReadyOnlyWith(3, 4, 5_000);
+            cluster.awaitSettled();
+        }
     }
 }
