@@ -164,11 +164,13 @@ final class Overview {
             awaited.addAll(survey.nodes().keySet());
             rows().forEach(row -> awaited.removeAll(having(row)));
         }
-        // A lost copy counts until its place is filled, also if it was leaving.
-        rows().filter(hasData.and(round::isConfirmed)).forEach(row -> {
-            awaited.addAll(row.getLostList());
-            awaited.addAll(Table.without(row.getHoldersList(), having(row)));
-        });
+        // A lost copy counts until its place is filled, also if it was leaving, or is one of the directory.
+        round.table().rows().values().stream()
+                .filter(hasData.and(round::isConfirmed))
+                .forEach(row -> {
+                    awaited.addAll(row.getLostList());
+                    awaited.addAll(Table.without(row.getHoldersList(), having(row)));
+                });
         plan.ifPresent(known -> rows().filter(row ->
                         row.getHoldersCount() < known.target(row.getPartition()).size())
                 .filter(hasData.and(row -> row.getWantedList().stream().allMatch(survey::answers)))

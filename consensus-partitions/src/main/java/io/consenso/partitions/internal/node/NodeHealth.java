@@ -102,8 +102,10 @@ record NodeHealth(
                         || (!hasHadShare && duty.getHoldersList().contains(self)))
                 .filter(duty -> replicas.find(duty.getPartition()).isEmpty())
                 .forEach(duty -> problems.put(duty.getPartition(), "not started"));
-        // Rule 5: the partitions serve without the directory.
-        problems.remove(Names.DIRECTORY);
+        // Rule 5: the partitions serve without the directory. But a rollout must wait until its lost copy is replaced.
+        if (hasHadShare || !hasDirectory) {
+            problems.remove(Names.DIRECTORY);
+        }
         return new Health(
                 true,
                 problem(problems)

@@ -29,8 +29,10 @@ class RefillTest extends PartitionedTest {
             cluster.until(() -> cluster.running().contains(node)
                     && cluster.on(node).health().isReady());
             assertThat(cluster.on(node).replicas()).as(cluster::describe).hasSize(cluster.count);
-            cluster.until(() -> cluster.on(node).directory().stream()
-                    .anyMatch(directory -> directory.health().isReady()));
+            assertThat(cluster.on(node).directory())
+                    .as(cluster::describe)
+                    .hasValueSatisfying(directory ->
+                            assertThat(directory.health().isReady()).isTrue());
         }
         addToAll(cluster.member(1), 2);
     }
@@ -40,6 +42,32 @@ class RefillTest extends PartitionedTest {
         cluster.useZones();
         cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
+    }
+
+    /** Otherwise a rollout would take the next disk, and with it the majority of the directory. */
+    @Test
+    void onlyTheCopyOfTheDirectoryIsLate() {
+        foundThreeZones();
+        cluster.wipe(1);
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) -> to.equals(n(1)) && group.equals(cluster.group(-1))
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+        cluster.boot(1);
+        for (int passed = 0; passed < 20_000; passed += 20) {
+            cluster.run(20);
+            assertThat(cluster.running().contains(1) && cluster.on(1).health().isReady())
+                    .as(cluster::describe)
+                    .isFalse();
+        }
+        assertThat(cluster.on(1).replicas())
+                .hasSize(cluster.count)
+                .allSatisfy((partition, replica) ->
+                        assertThat(replica.health().isReady()).isTrue());
+        cluster.simulation.network().unfilter();
+        cluster.until(() -> cluster.on(1).health().isReady());
+        replaceEachDisk();
     }
 
     @Test
