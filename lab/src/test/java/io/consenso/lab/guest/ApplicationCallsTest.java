@@ -181,8 +181,8 @@ class ApplicationCallsTest {
             List<CompletableFuture<?>> futures = new ArrayList<>();
             replica.batch(() -> {
                 for (int i = 0; i < 20; i++) {
-                    futures.add(replica.propose(COMMAND).thenRun(() -> application.call("after a reply")));
-                    futures.add(replica.query(COMMAND).thenRun(() -> application.call("after an answer")));
+                    futures.add(replica.propose(COMMAND).thenRun(() -> application.callback("after a reply")));
+                    futures.add(replica.query(COMMAND).thenRun(() -> application.callback("after an answer")));
                 }
             });
             get(CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
