@@ -75,6 +75,11 @@ final class CommandTables implements Tables, Indexes.Rows {
     }
 
     @Override
+    public boolean mayHaveStaleEntries() {
+        return indexes.stale().mayExist();
+    }
+
+    @Override
     public void passed(TableIndex<?, ?, ?> index, KeyRange entries) {
         batch.deleteSaved(index.family(), entries);
         if (!batch.hasUnsaved(index.table().name())) {
@@ -100,12 +105,16 @@ final class CommandTables implements Tables, Indexes.Rows {
         List<Indexes.Change> changes = indexes.changes(batch, family, key, value);
         long bytes = Row.size(key, value);
         for (int i = 0; i < changes.size(); i++) {
-            bytes += changes.get(i).entry().heapBytes();
+            bytes += changes.get(i).isNote() ? 0 : changes.get(i).entry().heapBytes();
         }
         requireRoom(bytes);
         store(family, key, value);
         for (int i = 0; i < changes.size(); i++) {
             Indexes.Change change = changes.get(i);
+            if (change.isNote()) {
+                batch.putUncounted(change.family(), change.entry().key, change.entry().value);
+                continue;
+            }
             store(change.family(), change.entry().key, change.entry().value);
             if (change.entry().value != null) {
                 indexes.stale().followPut(change);
@@ -147,6 +156,7 @@ final class CommandTables implements Tables, Indexes.Rows {
                     indexes.stale().followDeletion(next, keys);
                 } else {
                     erase(next.family(), keys);
+                    indexes.stale().followClearing(next);
                 }
             }
         }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -49,7 +50,7 @@ final class IndexMarks {
     /** Follows the last part of a migration. */
     void follow(MigrationLayout layout) {
         layout.drops().forEach(table -> revoke(TableIndex.familyPrefix(table)));
-        layout.drops().forEach(family -> batch.put(StateDatabase.OWN_FAMILY, key(family), null));
+        layout.drops().forEach(family -> set(family, null));
         layout.passes().forEach(pass -> revoke(TableIndex.familyPrefix(pass.target())));
         layout.passes().stream()
                 .filter(MigrationLayout.Pass::fillsIndex)
@@ -143,9 +144,13 @@ final class IndexMarks {
         return marks;
     }
 
-    private void set(String family, String definition) {
+    /** The index has just been filled, or is not read until then. Notes about its former rows would hide entries. */
+    private void set(String family, @Nullable String mark) {
         batch.put(
-                StateDatabase.OWN_FAMILY, key(family), Bytes.ofUtf8(definition).toArray());
+                StateDatabase.OWN_FAMILY,
+                key(family),
+                mark == null ? null : Bytes.ofUtf8(mark).toArray());
+        StaleEntries.forget(batch, family);
     }
 
     private static byte[] key(String family) {

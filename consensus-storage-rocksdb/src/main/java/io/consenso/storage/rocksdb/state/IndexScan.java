@@ -59,20 +59,17 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
     private static <K, V> @Nullable Found<K, V> find(
             Indexes.Rows stored, TableIndex<?, K, V> index, byte[] entry, byte[] key) {
         byte[] value = stored.get(index.table().name(), key);
-        if (value == null) {
+        if (value == null || StaleEntries.isOfFormerRow(stored, index, entry, key)) {
             return null;
         }
         Map.Entry<K, V> row = index.table().decode(Map.entry(key, value));
-        byte[] own = index.entryOf(key, row);
-        if (Arrays.equals(own, entry)) {
-            return new Found<>(key, Row.size(key, value), row);
-        } else if (own != null) {
-            StaleEntries.requirePutAgain(index, key, stored.get(index.family(), own));
+        if (!Arrays.equals(index.entryOf(key, row), entry)) {
+            throw Indexes.changed(index);
         }
-        return null;
+        return new Found<>(key, Row.size(key, value), row);
     }
 
-    /** Only the deletion of a range explains an entry that does not fit its row. Returns the keys that it covers. */
+    /** Only the deletion of a range explains an entry without its row. Returns the keys that it covers. */
     private static KeyRange requireDeleted(Indexes.Rows stored, TableIndex<?, ?, ?> index, byte[] key) {
         KeyRange keys = StaleEntries.deletedKeys(stored, index);
         if (!keys.contains(key)) {

@@ -32,12 +32,20 @@ final class Indexes {
 
         Stream<Map.Entry<byte[], byte[]>> rows(String family, KeyRange range);
 
+        /** See {@link StaleEntries#mayExist}. */
+        boolean mayHaveStaleEntries();
+
         /** Receives a range of an index in which a scan has just passed many stale entries, and found no other. */
         void passed(TableIndex<?, ?, ?> index, KeyRange entries);
     }
 
-    /** A write to an index. */
-    record Change(String family, Row entry) {}
+    /** A write to an index, or to a note of {@link StaleEntries}. */
+    record Change(String family, Row entry) {
+        /** Notes differ between replicas, so neither a limit nor the digest may count them. */
+        boolean isNote() {
+            return family.equals(StateDatabase.OWN_FAMILY);
+        }
+    }
 
     /** Prepares the database for the indexes of a version. Saves the batch. */
     Indexes(IndexPlan plan, int version, StateDatabase database, IndexedBatch batch) {
@@ -104,7 +112,11 @@ final class Indexes {
             requireComplete(index);
             byte[] gone = before.entryIn(index);
             byte[] added = after.entryIn(index);
-            if (Arrays.equals(gone, added)) {
+            boolean keepsEntry = Arrays.equals(gone, added);
+            if ((!keepsEntry || before.exists() != after.exists()) && stale.needsNote(index, key)) {
+                changes.add(StaleEntries.note(index, key, after.exists(), added));
+            }
+            if (keepsEntry) {
                 continue;
             }
             if (gone != null) {
@@ -121,10 +133,9 @@ final class Indexes {
         return changes;
     }
 
-    private static boolean isTaken(IndexedBatch batch, TableIndex<?, ?, ?> index, byte[] entry) {
+    private boolean isTaken(IndexedBatch batch, TableIndex<?, ?, ?> index, byte[] entry) {
         byte[] owner = batch.get(index.family(), entry);
-        return owner != null
-                && index.gives(entry, owner, batch.get(index.table().name(), owner));
+        return owner != null && !stale.isStale(index, entry, owner);
     }
 
     /** Decodes a row once for all indexes of its table. */
@@ -136,6 +147,10 @@ final class Indexes {
         StoredRow(byte[] key, byte @Nullable [] value) {
             this.key = key;
             this.value = value;
+        }
+
+        boolean exists() {
+            return value != null;
         }
 
         @SuppressWarnings("unchecked") // the table of the index has decoded it

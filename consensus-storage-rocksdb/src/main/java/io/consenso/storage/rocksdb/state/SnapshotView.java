@@ -34,6 +34,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
     private final BiFunction<Bytes, TableView, Bytes> answers;
     private final ReadOptions snapshot;
     private final long putsBefore;
+    private final boolean mayHaveStaleEntries;
     private volatile boolean isReleased;
 
     SnapshotView(
@@ -48,6 +49,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
         this.version = version;
         this.answers = answers;
         putsBefore = indexes.stale().puts();
+        mayHaveStaleEntries = indexes.stale().mayExist();
         snapshot = database.takeSnapshot();
     }
 
@@ -108,6 +110,11 @@ final class SnapshotView implements TableView, Indexes.Rows {
             }
         };
         return Scan.of(stored, NO_WRITES, range);
+    }
+
+    @Override
+    public boolean mayHaveStaleEntries() {
+        return mayHaveStaleEntries;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.rows.Fields;
 import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <em>sweep</em> walks through the index between log entries, faster than commands add to it. And a long run of stale
  * entries that a scan has passed is deleted as a range, so that the next scan does not pay for it again.
+ *
+ * <p>An entry is stale if its row is missing or was put again with another entry. A build may be unable to decode that row,
+ * and would then fail only on replicas that still have the entry. So a <em>note</em> records the entry of each row that is
+ * written into the deleted keys during a sweep, and no code of the application decides what is stale.
  *
  * <p>One thread uses it, but any thread may {@link #report}.
  */
@@ -86,7 +91,7 @@ final class StaleEntries {
 
     /** Returns keys of the table outside of which no entry is stale. */
     static KeyRange deletedKeys(Indexes.Rows stored, TableIndex<?, ?, ?> index) {
-        return deletedKeys(Sweep.decode(stored.get(StateDatabase.OWN_FAMILY, key(index))));
+        return deletedKeys(Sweep.decode(stored.get(StateDatabase.OWN_FAMILY, key(index.family()))));
     }
 
     KeyRange deletedKeys(TableIndex<?, ?, ?> index) {
@@ -95,6 +100,47 @@ final class StaleEntries {
 
     private static KeyRange deletedKeys(@Nullable Sweep sweep) {
         return sweep == null ? KeyRange.NONE : sweep.deleted();
+    }
+
+    /** Returns false if no index has stale entries or notes. */
+    boolean mayExist() {
+        return !swept.isEmpty();
+    }
+
+    /** Returns whether an entry that names an existing row belongs to a deleted one with the same key. */
+    static boolean isOfFormerRow(Indexes.Rows stored, TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
+        return stored.mayHaveStaleEntries()
+                && contradicts(stored.get(StateDatabase.OWN_FAMILY, noteKey(index, key)), entry);
+    }
+
+    boolean isStale(TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
+        return batch.get(index.table().name(), key) == null
+                || (mayExist() && contradicts(batch.get(StateDatabase.OWN_FAMILY, noteKey(index, key)), entry));
+    }
+
+    private static boolean contradicts(byte @Nullable [] note, byte[] entry) {
+        return note != null && !Arrays.equals(note, noteOf(entry));
+    }
+
+    /** Returns whether a row needs a {@link #note} when it comes, goes or changes its entry. */
+    boolean needsNote(TableIndex<?, ?, ?> index, byte[] key) {
+        return swept.contains(index) && deletedKeys(index).contains(key);
+    }
+
+    /** Returns the write that notes the entry of a row, or that removes the note if the row does not exist. */
+    static Indexes.Change note(TableIndex<?, ?, ?> index, byte[] key, boolean exists, byte @Nullable [] entry) {
+        return new Indexes.Change(
+                StateDatabase.OWN_FAMILY, new Row(noteKey(index, key), exists ? noteOf(entry) : null));
+    }
+
+    private static byte[] noteOf(byte @Nullable [] entry) {
+        return entry == null ? new byte[0] : new Fields().bytes(entry).toArray();
+    }
+
+    /** Removes the sweep and the notes of an index that has no stale entries. */
+    static void forget(IndexedBatch batch, String family) {
+        batch.deleteUncounted(
+                StateDatabase.OWN_FAMILY, KeyRange.prefix(notePrefix(family)).span(KeyRange.only(key(family))));
     }
 
     /** Follows a command that deletes rows without their entries. It is undone with that command. */
@@ -108,8 +154,16 @@ final class StaleEntries {
                                 running.deleted().span(keys),
                                 running.unchecked(),
                                 !running.unchecked().covers(KeyRange.ALL)));
+        batch.deleteUncounted(StateDatabase.OWN_FAMILY, keys.behind(notePrefix(index.family())));
         if (!swept.contains(index)) {
             swept.add(index);
+        }
+    }
+
+    /** Follows a command that deletes all rows and entries. It is undone with that command. */
+    void followClearing(TableIndex<?, ?, ?> index) {
+        if (swept.contains(index)) {
+            forget(batch, index.family());
         }
     }
 
@@ -169,12 +223,17 @@ final class StaleEntries {
         }
         checks += CHECKS_PER_LOG_ENTRY;
         if (checks >= PART_CHECKS_MIN) {
-            TableIndex<?, ?, ?> index = swept.removeFirst();
+            TableIndex<?, ?, ?> index = swept.getFirst();
             Sweep sweep = load(index);
             Sweep rest = sweep == null ? null : sweepPart(index, sweep);
-            store(index, rest);
+            if (rest == null) {
+                forget(batch, index.family());
+            } else {
+                store(index, rest);
+            }
             batch.save();
             checks = 0;
+            swept.removeFirst();
             if (rest != null) {
                 swept.add(index);
             } else if (swept.isEmpty()) {
@@ -189,58 +248,35 @@ final class StaleEntries {
     private @Nullable Sweep sweepPart(TableIndex<?, ?, ?> index, Sweep sweep) {
         List<Map.Entry<byte[], byte[]>> part =
                 batch.scan(index.family(), sweep.unchecked()).limit(checks).toList();
-        boolean repeats = sweep.repeats();
         for (Map.Entry<byte[], byte[]> entry : part) {
-            if (sweep.deleted().contains(entry.getValue()) && !trySweep(index, entry.getKey(), entry.getValue())) {
-                repeats = true;
+            if (sweep.deleted().contains(entry.getValue()) && isStale(index, entry.getKey(), entry.getValue())) {
+                batch.put(index.family(), entry.getKey(), null);
             }
         }
         if (part.size() == checks) {
             byte[] last = part.get(part.size() - 1).getKey();
-            return new Sweep(sweep.deleted(), KeyRange.ALL.after(last), repeats);
+            return new Sweep(sweep.deleted(), KeyRange.ALL.after(last), sweep.repeats());
         }
-        return repeats ? new Sweep(sweep.deleted(), KeyRange.ALL, false) : null;
-    }
-
-    /** Removes an entry if it is stale. Returns false if this build cannot tell, so that a corrected one must. */
-    private boolean trySweep(TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
-        byte[] value = batch.get(index.table().name(), key);
-        try {
-            byte[] own = value == null ? null : index.entryOf(key, value);
-            if (!Arrays.equals(own, entry)) {
-                if (own != null) {
-                    requirePutAgain(index, key, batch.get(index.family(), own));
-                }
-                batch.put(index.family(), entry, null);
-            }
-            return true;
-        } catch (Exception e) {
-            // This must not halt the replica. Each read of the entry throws the same.
-            return false;
-        }
-    }
-
-    /**
-     * Checks a row that an entry names, but does not fit. If the row was put again, that has stored its own entry. Otherwise
-     * the functions have changed, and the other entry is not stale.
-     *
-     * @param owner the value of the entry that this build computes for the row
-     */
-    static void requirePutAgain(TableIndex<?, ?, ?> index, byte[] key, byte @Nullable [] owner) {
-        if (!Arrays.equals(owner, key)) {
-            throw Indexes.changed(index);
-        }
+        return sweep.repeats() ? new Sweep(sweep.deleted(), KeyRange.ALL, false) : null;
     }
 
     private @Nullable Sweep load(TableIndex<?, ?, ?> index) {
-        return Sweep.decode(batch.get(StateDatabase.OWN_FAMILY, key(index)));
+        return Sweep.decode(batch.get(StateDatabase.OWN_FAMILY, key(index.family())));
     }
 
-    private void store(TableIndex<?, ?, ?> index, @Nullable Sweep sweep) {
-        batch.putUncounted(StateDatabase.OWN_FAMILY, key(index), sweep == null ? null : sweep.encode());
+    private void store(TableIndex<?, ?, ?> index, Sweep sweep) {
+        batch.putUncounted(StateDatabase.OWN_FAMILY, key(index.family()), sweep.encode());
     }
 
-    private static byte[] key(TableIndex<?, ?, ?> index) {
-        return Bytes.ofUtf8(PREFIX + index.family()).toArray();
+    private static byte[] key(String family) {
+        return Bytes.ofUtf8(PREFIX + family).toArray();
+    }
+
+    private static byte[] notePrefix(String family) {
+        return KeyRange.successor(key(family));
+    }
+
+    private static byte[] noteKey(TableIndex<?, ?, ?> index, byte[] key) {
+        return new Fields().raw(notePrefix(index.family())).raw(key).toArray();
     }
 }

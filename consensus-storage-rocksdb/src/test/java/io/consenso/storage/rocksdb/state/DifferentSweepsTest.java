@@ -33,10 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 class DifferentSweepsTest {
     private static final int KEYS = 3_000;
     private static final Table<Long, Long> ROWS = Table.of("rows", long.class, Codec.LONG);
-    private static final TableIndex<Long, Long, Long> UNIQUE =
-            ROWS.index("unique", long.class, value -> value).unique();
-    private static final TableIndex<Long, Long, Long> REST =
-            ROWS.index("rest", long.class, value -> value % 3).onlyIf(value -> value % 7 != 0);
+
+    private final TableIndex<Long, Long, Long> unique =
+            ROWS.index("unique", long.class, this::readable).unique();
+    private final TableIndex<Long, Long, Long> rest =
+            ROWS.index("rest", long.class, value -> readable(value) % 3).onlyIf(value -> value % 7 != 0);
+
+    /** Whether the running command stands for a build that fails for some rows. */
+    private boolean isFaulty;
 
     /** The replies, rejections and digested writes of the running command. */
     private final List<Object> seen = new ArrayList<>();
@@ -53,8 +57,15 @@ class DifferentSweepsTest {
         builds.close();
     }
 
+    private long readable(long value) {
+        if (isFaulty && value % 100 == 0) {
+            throw new NumberFormatException("value " + value);
+        }
+        return value;
+    }
+
     private ScriptedMachine digesting() {
-        var machine = new ScriptedMachine(List.of(ROWS), List.of(UNIQUE, REST));
+        var machine = new ScriptedMachine(List.of(ROWS), List.of(unique, rest));
         machine.attach((Effects) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Effects.class}, (proxy, method, arguments) -> {
                     seen.add(Arrays.asList(arguments));
@@ -80,7 +91,7 @@ class DifferentSweepsTest {
                     busy = random.nextBoolean() ? builds.restart(busy, digesting()) : builds.stream(busy, digesting());
                 }
             }
-            busy.run(tables -> assertThat(tables.scan(UNIQUE.all()).count())
+            busy.run(tables -> assertThat(tables.scan(unique.all()).count())
                     .isEqualTo(tables.scan(ROWS.all()).count()));
         }
     }
@@ -88,6 +99,7 @@ class DifferentSweepsTest {
     private List<Object> apply(ScriptedMachine machine, long command) {
         seen.clear();
         var random = new SplittableRandom(command);
+        isFaulty = random.nextInt(3) == 0;
         machine.command = tables -> {
             for (int left = 1 + random.nextInt(4); left > 0; left--) {
                 change(tables, random);
@@ -98,9 +110,10 @@ class DifferentSweepsTest {
         };
         try {
             machine.apply(new Command(1, 0, 0, 0, Bytes.EMPTY));
-        } catch (ConsensusException.Rejected e) {
+        } catch (ConsensusException.Rejected | NumberFormatException e) {
             seen.add(e.getMessage());
         }
+        isFaulty = false;
         return List.copyOf(seen);
     }
 
@@ -111,11 +124,11 @@ class DifferentSweepsTest {
             case 0, 1, 2 ->
                 LongStream.range(from, from + random.nextInt(KEYS)).forEach(key -> put(tables, key, key + shift));
             case 3 -> tables.deleteRange(ROWS.all().atLeast(from).below(from + KEYS / 2));
-            case 4 -> tables.deleteRange(UNIQUE.all().atLeast(from).below(from + 200));
+            case 4 -> tables.deleteRange(unique.all().atLeast(from).below(from + 200));
             case 5 -> {
                 Range<Long, Long> range = range(random);
                 RowPage<Long, Long> first = tables.page(range, 20, "");
-                seen.add(List.of(first.rows(), first.next(), tables.get(UNIQUE, from), tables.get(REST, shift)));
+                seen.add(List.of(first.rows(), first.next(), tables.get(unique, from), tables.get(rest, shift)));
                 seen.add(tables.page(range, 500, first.next().orElse("")).rows());
             }
             default ->
@@ -129,14 +142,14 @@ class DifferentSweepsTest {
     private void put(Tables tables, long key, long value) {
         try {
             tables.put(ROWS, key, value);
-        } catch (ConsensusException.Rejected e) {
+        } catch (ConsensusException.Rejected | NumberFormatException e) {
             seen.add(e.getMessage());
         }
     }
 
-    private static Range<Long, Long> range(SplittableRandom random) {
+    private Range<Long, Long> range(SplittableRandom random) {
         Range<Long, Long> range =
-                random.nextBoolean() ? UNIQUE.all().atLeast(random.nextInt(KEYS)) : REST.where(random.nextInt(3));
+                random.nextBoolean() ? unique.all().atLeast(random.nextInt(KEYS)) : rest.where(random.nextInt(3));
         return random.nextBoolean() ? range : range.descending();
     }
 
@@ -184,6 +197,35 @@ class DifferentSweepsTest {
         });
 
         assertCompleteAfter(builds.restart(putAgain(index), with(throwing)), index);
+    }
+
+    @Test
+    void aRowThatCannotBeDecodedFailsTheSameCallsWithAndWithoutItsStaleEntries() throws IOException {
+        Codec<Long> strict = Codec.of(value -> Bytes.ofLong(value).toArray(), bytes -> {
+            long value = Bytes.wrap(bytes).toLong();
+            if (value == 6_050 || value == 6_051) {
+                throw new IOException("unknown constant");
+            }
+            return value;
+        });
+        Table<Long, Long> table = Table.of("rows", long.class, strict);
+        TableIndex<Long, Long, Long> index = table.index("index", long.class, value -> value)
+                .onlyIf(value -> value != 6_051)
+                .unique();
+
+        for (int logEntries : List.of(300, 0)) {
+            ScriptedMachine former = putAgain(
+                    index(value -> value).onlyIf(value -> value != 6_051).unique());
+            sweep(former, logEntries);
+            builds.restart(former, new ScriptedMachine(List.of(table), List.of(index)))
+                    .run(tables -> {
+                        assertThat(tables.get(index, 1_050L)).isEmpty();
+                        tables.put(table, 1L, 1_050L);
+                        assertThat(tables.scan(index.all().below(6_000)).toList())
+                                .containsExactly(Map.entry(1L, 1_050L));
+                        assertThatThrownBy(() -> tables.get(index, 6_050L)).hasStackTraceContaining("unknown constant");
+                    });
+        }
     }
 
     @Test

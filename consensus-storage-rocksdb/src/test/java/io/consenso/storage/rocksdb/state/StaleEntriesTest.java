@@ -6,14 +6,18 @@ import static io.consenso.storage.rocksdb.state.Builds.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.storage.rocksdb.NativeLibrary;
+import io.consenso.storage.rocksdb.internal.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -160,6 +164,82 @@ class StaleEntriesTest {
         machine.run(tables -> {});
 
         machine.run(tables -> assertThat(tables.get(UNIQUE, 100L)).contains(100L));
+    }
+
+    @Test
+    void aScanThatBeginsBehindTheStaleEntriesPassesNone() {
+        assertThat(steps(() -> machine.run(tables ->
+                        assertThat(keys(tables, UNIQUE.all().atLeast(DELETED))).containsExactly(DELETED, DELETED + 1))))
+                .isLessThan(20);
+    }
+
+    /** The method of the guide. */
+    private static boolean dropSome(Tables tables, Range<Long, Long> range) {
+        var rows = tables.scan(range).limit(1_000).toList();
+        rows.forEach(row -> tables.delete(ROWS, row.getKey()));
+        return rows.size() == 1_000;
+    }
+
+    @Test
+    void aLargeRangeOfAnIndexGoesInCommandsWhoseCostDoesNotGrow() throws IOException {
+        long rows = 30_500;
+        machine = builds.open(counting());
+        machine.run(tables -> LongStream.rangeClosed(0, rows).forEach(key -> tables.put(ROWS, key, key)));
+        Range<Long, Long> range = UNIQUE.all().below(rows);
+        assertThatThrownBy(() -> machine.run(tables -> tables.deleteRange(range)))
+                .hasMessageContaining("RANGE_TOO_LARGE");
+
+        for (var repeats = new AtomicBoolean(true); repeats.get(); ) {
+            assertThat(steps(() -> machine.run(tables -> repeats.set(dropSome(tables, range)))))
+                    .isLessThan(6_000);
+        }
+
+        assertThat(steps(() -> machine.run(
+                        tables -> assertThat(keys(tables, UNIQUE.all())).containsExactly(rows))))
+                .isLessThan(6_000);
+    }
+
+    private long storedNotes() {
+        KeyRange notes = KeyRange.prefix(Bytes.ofUtf8("s" + UNIQUE + "\0").toArray());
+        return read(
+                machine,
+                view -> ((SnapshotView) view)
+                        .rows(StateDatabase.OWN_FAMILY, notes)
+                        .count());
+    }
+
+    @Test
+    void aNoteGoesWithItsRowOrWithTheSweep() {
+        machine.run(tables -> LongStream.range(-10, 1_200).forEach(key -> tables.put(ROWS, key, key)));
+        machine.run(tables -> tables.put(ROWS, 2 * DELETED, -99L));
+        assertThat(storedNotes()).isEqualTo(1_210);
+        machine.run(tables -> tables.deleteRange(ROWS.all().atLeast(0).below(DELETED)));
+        machine.run(tables -> tables.delete(ROWS, -1L));
+        assertThat(storedNotes()).isEqualTo(9);
+
+        for (int entry = 0; entry < 3_000; entry++) {
+            machine.entryApplied();
+        }
+        assertThat(storedNotes()).isZero();
+    }
+
+    @Test
+    void aNoteHidesNoEntryOfAnIndexThatWasFilledAgain() throws IOException {
+        machine.run(tables -> tables.put(ROWS, 1L, 7L));
+        ScriptedMachine converting = builds.restart(
+                machine,
+                Builds.machine(
+                        List.of(ROWS),
+                        List.of(UNIQUE, PARITY),
+                        MigrationStep.convert(2, ROWS, ROWS, (key, value) -> value + 1)));
+        assertThat(Builds.advance(converting, 99)).isFalse();
+        ScriptedMachine without = builds.restart(machine, new ScriptedMachine(ROWS));
+        without.run(tables -> tables.put(ROWS, 1L, 8L));
+        machine.restore(new ByteArrayInputStream(without.canonical()));
+
+        for (ScriptedMachine filled : List.of(converting, builds.restart(without, counting()), machine)) {
+            filled.run(tables -> assertThat(tables.get(UNIQUE, 8L)).contains(8L));
+        }
     }
 
     @Test

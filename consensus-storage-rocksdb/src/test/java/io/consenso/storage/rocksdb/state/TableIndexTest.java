@@ -250,20 +250,6 @@ class TableIndexTest {
     }
 
     @Test
-    void aLargeRangeOfAnIndexGoesInSeveralCommands() throws IOException {
-        ScriptedMachine machine = builds.open(with(BY_VALUE));
-        machine.run(tables -> IntStream.rangeClosed(0, 2_500).forEach(i -> tables.put(A, "k" + i, i == 7 ? "x" : "")));
-
-        for (int command = 0; command < 3; command++) {
-            machine.run(tables -> tables.scan(BY_VALUE.where(""))
-                    .limit(1_000)
-                    .toList()
-                    .forEach(row -> tables.delete(A, row.getKey())));
-        }
-        assertThat(keys(machine, BY_VALUE)).containsExactly("k7");
-    }
-
-    @Test
     void onlyTheTokenOfTheSameRangeIsAccepted() throws IOException {
         filled(with(BY_VALUE)).run(tables -> {
             String token = tables.page(BY_VALUE.all(), 2, null).next().orElseThrow();

@@ -155,10 +155,15 @@ public final class IndexedBatch {
     /** Deletes the keys of a range, in a time that does not depend on their number. */
     public void deleteRange(String family, KeyRange range) {
         if (!range.isEmpty()) {
-            range.partOf(unsaved(family)).clear();
-            deleteSaved(family, range);
+            deleteUncounted(family, range);
             unsavedBytes += Row.size(range.lower, range.upper);
         }
+    }
+
+    /** Deletes the keys of a range that is not empty. See {@link #putUncounted}. */
+    public void deleteUncounted(String family, KeyRange range) {
+        range.partOf(unsaved(family)).clear();
+        deleteSaved(family, range);
     }
 
     /** Deletes the keys of a range that were written before the save point. Uncounted, like {@link #putUncounted}. */
