@@ -15,29 +15,47 @@ import org.jspecify.annotations.Nullable;
  * callback delays the renewal of a lease.
  */
 public final class LibraryCalls {
-    private static final ThreadLocal<@Nullable Boolean> IS_INSIDE = new ThreadLocal<>();
+    /** Set during a call: whether its future has only callbacks of the library. */
+    private static final ThreadLocal<@Nullable Boolean> IS_DIRECT = new ThreadLocal<>();
+
     private static final ThreadLocal<@Nullable Bytes> RENEWAL = new ThreadLocal<>();
 
     private LibraryCalls() {}
 
     /** Marks the request that the call makes on this thread. */
     public static <T> CompletableFuture<T> make(Supplier<CompletableFuture<T>> call) {
-        IS_INSIDE.set(true);
+        CompletableFuture<T> future = inside(true, call);
+        RequestFuture.markAsOfLibrary(future);
+        return future;
+    }
+
+    private static <T> CompletableFuture<T> inside(boolean isDirect, Supplier<CompletableFuture<T>> call) {
+        IS_DIRECT.set(isDirect);
         try {
-            CompletableFuture<T> future = call.get();
-            RequestFuture.markAsOfLibrary(future);
-            return future;
+            return call.get();
         } finally {
-            IS_INSIDE.remove();
+            IS_DIRECT.remove();
         }
     }
 
     /** Does the same for a small request on which a lease depends. If a queue is full, it gets a {@link RenewalReserve}. */
     public static <T> CompletableFuture<T> renew(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
+        return renewing(request, () -> make(() -> call.apply(request)));
+    }
+
+    /**
+     * Renews through code of the application, which may add callbacks that block. The request is admitted as with {@link
+     * #renew}, but a replica does not complete it on the apply lane.
+     */
+    public static <T> CompletableFuture<T> renewIndirectly(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
+        return renewing(request, () -> inside(false, () -> call.apply(request)));
+    }
+
+    private static <T> CompletableFuture<T> renewing(Bytes request, Supplier<CompletableFuture<T>> call) {
         Bytes outer = RENEWAL.get();
         RENEWAL.set(request);
         try {
-            return make(() -> call.apply(request));
+            return call.get();
         } finally {
             RENEWAL.set(outer);
         }
@@ -57,7 +75,7 @@ public final class LibraryCalls {
         };
     }
 
-    /** Returns whether the calling thread is inside {@link #renew}. */
+    /** Returns whether the calling thread is inside {@link #renew} or {@link #renewIndirectly}. */
     public static boolean isRenewing() {
         return RENEWAL.get() != null;
     }
@@ -68,8 +86,13 @@ public final class LibraryCalls {
         return RENEWAL.get() == request;
     }
 
-    /** Returns whether the calling thread is inside {@link #make}. */
+    /** Returns whether the calling thread is inside {@link #make} or {@link #renewIndirectly}. */
     public static boolean isInside() {
-        return IS_INSIDE.get() != null;
+        return IS_DIRECT.get() != null;
+    }
+
+    /** Returns whether the calling thread is inside {@link #make}. */
+    public static boolean isDirect() {
+        return Boolean.TRUE.equals(IS_DIRECT.get());
     }
 }

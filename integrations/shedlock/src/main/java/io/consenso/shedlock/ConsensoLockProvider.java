@@ -56,7 +56,10 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
     private final Host host;
     private final boolean keepsAlive;
 
-    /** Creates a provider on a {@code Replica} or a remote {@code Client}, which the caller closes. */
+    /**
+     * Creates a provider on a {@code Replica} or a remote {@code Client}, which the caller closes. A decorator of them must
+     * not block in {@code propose}: the extensions of a lock wait for it, and so does each call of the provider.
+     */
     public ConsensoLockProvider(GroupCalls group) {
         this(group, Host.system(), ConsensoLockProvider::runAfterPause);
     }

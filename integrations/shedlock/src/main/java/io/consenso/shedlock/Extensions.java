@@ -9,6 +9,7 @@ import io.consenso.ForeignText;
 import io.consenso.shedlock.LockReply.Outcome;
 import io.consenso.spi.Host;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ final class Extensions {
     private final LockGroup group;
     private final Host host;
     private final Host.Lane lane;
+    private final LapseWatch watch;
     private final String name;
     private final UUID holder;
     private volatile long sinceMillis;
@@ -52,6 +54,7 @@ final class Extensions {
         atMostMillis = granted.millis();
         extendedNanos = askedNanos;
         lane = host.lane("shedlock");
+        watch = new LapseWatch(host, name);
     }
 
     /**
@@ -63,6 +66,7 @@ final class Extensions {
     static Extensions start(
             LockGroup group, Host host, LockCommand granted, long askedNanos, BooleanSupplier isAbandoned) {
         Extensions extensions = new Extensions(group, host, granted, askedNanos, isAbandoned);
+        extensions.watch.confirmed(0, askedNanos, granted.millis());
         extensions.lane.execute(() -> extensions.sendAfter(extensions.periodNanos() - (host.nanoTime() - askedNanos)));
         return extensions;
     }
@@ -84,6 +88,7 @@ final class Extensions {
 
     /** Sends nothing after it has returned, so an unlock is the last command of the holder. */
     void stop() {
+        watch.close();
         lane.close();
     }
 
@@ -111,7 +116,7 @@ final class Extensions {
         LockCommand command = isLost
                 ? LockCommand.lock(name, holder, atMostMillis, Long.MAX_VALUE)
                 : LockCommand.extend(name, holder, atMostMillis);
-        var unused = group.send(command)
+        var unused = sendWatched(command, number, sentNanos)
                 .whenComplete((reply, failure) -> lane.execute(() -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     boolean isHalted = cause != null && !LockGroup.isTemporary(cause);
@@ -124,6 +129,18 @@ final class Extensions {
                 }));
         // A callback of the application on the same replica or client may hold up the reply.
         sendAfter(periodNanos());
+    }
+
+    private CompletableFuture<LockReply> sendWatched(LockCommand command, long number, long sentNanos) {
+        watch.sending(Thread.currentThread());
+        CompletableFuture<LockReply> answered = group.send(command);
+        watch.sending(null);
+        return answered.thenApply(reply -> {
+            if (reply.outcome() == Outcome.DONE) {
+                watch.confirmed(number, sentNanos, command.millis());
+            }
+            return reply;
+        });
     }
 
     private void ended(@Nullable LockReply reply, long sentNanos) {

@@ -8,7 +8,9 @@ import io.consenso.ForeignText;
 import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
+import io.consenso.client.Client;
 import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.runtime.Replica;
 import io.consenso.shedlock.LockReply.Outcome;
 import io.consenso.spi.Host;
 import java.util.OptionalLong;
@@ -94,7 +96,9 @@ final class LockGroup {
     }
 
     private CompletableFuture<Bytes> renew(Bytes command) {
-        return LibraryCalls.renew(command, group::propose);
+        return group instanceof Replica || group instanceof Client
+                ? LibraryCalls.renew(command, group::propose)
+                : LibraryCalls.renewIndirectly(command, group::propose);
     }
 
     /**

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.request;
 
 import io.consenso.ConsensusException;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
@@ -114,7 +115,7 @@ public final class CallbackTurns {
     /** Throws if too many replies wait for the callbacks of earlier ones. No other limit counts them. Any thread. */
     void requireRoom() {
         int count = late.get();
-        if (count >= lateMax) {
+        if (count >= lateMax && !LibraryCalls.isRenewing()) {
             throw new ConsensusException.Overloaded(count + " replies wait for slow callbacks on this replica");
         }
     }

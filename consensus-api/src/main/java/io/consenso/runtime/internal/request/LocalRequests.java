@@ -150,7 +150,7 @@ public final class LocalRequests {
     /** Returns the future for a request of the calling thread. */
     public CompletableFuture<Bytes> newFuture() {
         CompletableFuture<Bytes> future = new RequestFuture<>();
-        if (turns() != null && LibraryCalls.isInside()) {
+        if (turns() != null && LibraryCalls.isDirect()) {
             // The reply may come before the call returns, and must keep its place among those of the library.
             RequestFuture.markAsOfLibrary(future);
         }
