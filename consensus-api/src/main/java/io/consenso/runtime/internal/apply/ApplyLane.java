@@ -389,6 +389,7 @@ public final class ApplyLane {
     /** Stops applying entries and fails waiting queries, but does not end the lane. Any thread. */
     public void halt(ConsensusException.Halted reason) {
         lane.execute(() -> stop(reason));
+        tasks.scheduleAgain();
     }
 
     private void stop(ConsensusException.Halted reason) {

@@ -82,6 +82,11 @@ final class ApplyTasks {
         }
     }
 
+    /** Submits a run in any case. A lane that fails to take a run halts the replica, and no later task would submit one. */
+    void scheduleAgain() {
+        submit(runningHandedOver, false);
+    }
+
     /** Runs the remaining tasks of {@link #handOver}. The last task of the lane calls this. */
     void close() {
         isClosed = true;
