@@ -174,21 +174,32 @@ public final class CallbackLanes {
 
     /** Returns a future for the application with the outcome of this one. */
     public <T> CompletableFuture<T> handOver(CompletableFuture<T> source) {
-        return handOver(source, false);
+        return handOver(source, () -> {});
+    }
+
+    /** Does the same, and runs a short task of the library when the outcome stops waiting for a lane. */
+    public <T> CompletableFuture<T> handOver(CompletableFuture<T> source, Runnable whenTaken) {
+        return handOver(source, whenTaken, false);
     }
 
     /** Like {@link #handOver}, but after 100 ms the completion passes all other calls that wait. */
     public <T> CompletableFuture<T> handOverLoss(CompletableFuture<T> source) {
-        return handOver(source, true);
+        return handOver(source, () -> {}, true);
     }
 
-    private <T> CompletableFuture<T> handOver(CompletableFuture<T> source, boolean isUrgent) {
+    private <T> CompletableFuture<T> handOver(CompletableFuture<T> source, Runnable whenTaken, boolean isUrgent) {
         CompletableFuture<T> handed = new RequestFuture<>();
         // A future that is complete before the application gets it has no callbacks.
         boolean isDone = source.isDone();
         var unused = source.whenComplete((value, failure) -> {
-            Runnable completion =
-                    failure == null ? () -> handed.complete(value) : () -> handed.completeExceptionally(failure);
+            Runnable completion = () -> {
+                whenTaken.run();
+                if (failure == null) {
+                    handed.complete(value);
+                } else {
+                    handed.completeExceptionally(failure);
+                }
+            };
             if (isDone) {
                 completion.run();
             } else {

@@ -43,7 +43,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread-safe. Futures complete and listeners are called one at a time, and never delay a keep-alive. If one of them
  * holds up others for 100 ms, those continue on another thread. The calls of one listener stay in order. While 256
- * of them block, new requests fail with {@code Overloaded}.
+ * of them block, new requests fail with {@code Overloaded}. So do reads, while the answers that wait for callbacks fill a
+ * twelfth of the heap.
  */
 public final class Coordination implements AutoCloseable {
     private final CoordinationClient client;

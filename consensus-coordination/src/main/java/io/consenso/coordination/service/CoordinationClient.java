@@ -51,6 +51,7 @@ final class CoordinationClient implements MachineObserver {
     private final Host host;
     private final Host.Lane lane;
     private final CallbackLanes callbacks;
+    private final WaitingAnswers answers;
     private final AtomicLong requests = new AtomicLong();
     private final Lease lease;
     private final LeaseMonitor monitor;
@@ -77,6 +78,7 @@ final class CoordinationClient implements MachineObserver {
         this.host = host;
         lane = Surroundings.capture().around(host.lane("coordination"));
         callbacks = new CallbackLanes("coordination", host);
+        answers = new WaitingAnswers(callbacks);
         id = newId(host);
         lease = new Lease(host, options.lease().toNanos());
         outage = new Outage(host, lease.lastingNanos());
@@ -254,19 +256,16 @@ final class CoordinationClient implements MachineObserver {
 
     /** Queries the current state. Any thread may call this. */
     <T> CompletableFuture<T> query(CoordinationQuery query, Function<CoordinationReply, T> convert) {
-        return forApplication(() -> group.query(query), convert);
+        return answers.handOver(forApplication(() -> group.query(query)), convert);
     }
 
     /** The lane calls for a virtual thread, which could hold a lock of the keep-alives while it waits for a carrier. */
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose takes the inner future
-    private <T> CompletableFuture<T> forApplication(
-            Supplier<CompletableFuture<CoordinationReply>> call, Function<CoordinationReply, T> convert) {
-        CompletableFuture<CoordinationReply> answered = this.<CoordinationReply>refusal()
+    private CompletableFuture<CoordinationReply> forApplication(Supplier<CompletableFuture<CoordinationReply>> call) {
+        return this.<CoordinationReply>refusal()
                 .orElseGet(() -> host.isCallerVirtual()
                         ? CompletableFuture.supplyAsync(call, this::execute).thenCompose(reply -> reply)
                         : call.get());
-        // Before the hand-over, so that the conversion does not count as a callback of the application.
-        return callbacks.handOver(answered.thenApply(convert));
     }
 
     /**
@@ -274,7 +273,8 @@ final class CoordinationClient implements MachineObserver {
      * busy process keeps its grants even if there is no room for other commands.
      */
     <T> CompletableFuture<T> propose(CoordinationCommand.Builder command, Function<CoordinationReply, T> convert) {
-        return forApplication(() -> proposeAndRenew(command), convert);
+        // Before the hand-over, so that the conversion does not count as a callback of the application.
+        return callbacks.handOver(forApplication(() -> proposeAndRenew(command)).thenApply(convert));
     }
 
     private CompletableFuture<CoordinationReply> proposeAndRenew(CoordinationCommand.Builder command) {
