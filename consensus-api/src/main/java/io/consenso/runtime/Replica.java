@@ -63,7 +63,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Leases.</b> A replica of the coordination service or of ShedLock must apply renewals in time. So its callbacks
  * run on other threads, and it waits for them only until they have together held up its work for 100 ms. From then on they
  * can overlap with the state machine and with each other, and {@link #close()} waits for them as for listeners. If
- * {@link ReplicaOptions.Builder#pendingMax} replies wait behind them, new requests fail at once.
+ * {@link ReplicaOptions.Builder#pendingMax} replies wait behind them, new requests fail at once. If the memory budget has
+ * no room for a reply that must wait, a query fails with {@code Overloaded}, and a command with {@code OutcomeUnknown}.
  *
  * <p><b>If your code blocks</b>, heartbeats, elections, log writes and other groups continue. Every command and query
  * completes within 300 ms after its deadline, even if the state machine or up to 255 callbacks never return. With more,

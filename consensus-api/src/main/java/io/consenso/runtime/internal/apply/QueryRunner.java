@@ -119,10 +119,10 @@ final class QueryRunner {
         try {
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            inTurn(read, t, failing);
+            inTurn(read, t, 0, failing);
             return;
         }
-        inTurn(read, reply, completing);
+        inTurn(read, reply, lengthOf(reply), completing);
     }
 
     private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
@@ -130,18 +130,33 @@ final class QueryRunner {
             lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
         } catch (Throwable t) {
             reads.leave(read);
-            inTurn(read, t, failing);
+            inTurn(read, t, 0, failing);
         }
     }
 
     /** Allocates nothing unless the replica renews leases. */
-    private <T> void inTurn(Reads.Read read, T outcome, BiConsumer<Reads.Read, T> ending) {
+    private <T> void inTurn(Reads.Read read, T outcome, int bytes, BiConsumer<Reads.Read, T> ending) {
         CallbackTurns turns = requests.turns();
         if (turns == null || !read.isOfApplication()) {
             ending.accept(read, outcome);
         } else {
-            turns.add(read.future(), () -> ending.accept(read, outcome));
+            turns.addAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
         }
+    }
+
+    /** Keeps callbacks off the lanes for queries if the replica renews leases, because remote holders need those lanes. */
+    private <T> void afterView(Reads.Read read, T outcome, int bytes, BiConsumer<Reads.Read, T> ending) {
+        CallbackTurns turns = requests.turns();
+        if (turns == null || !read.isOfApplication()) {
+            ending.accept(read, outcome);
+        } else {
+            turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
+        }
+    }
+
+    /** A state machine may return null by mistake. */
+    private static int lengthOf(@Nullable Bytes reply) {
+        return reply == null ? 0 : reply.length();
     }
 
     private void complete(Reads.Read read, Bytes reply) {
@@ -193,10 +208,10 @@ final class QueryRunner {
                     view.release();
                 }
             } catch (Throwable t) {
-                fail(read, t);
+                afterView(read, t, 0, failing);
                 return;
             }
-            complete(read, reply);
+            afterView(read, reply, lengthOf(reply), completing);
         }
 
         @Override

@@ -2,14 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.request;
 
-import io.consenso.ConsensusException;
-import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.Bytes;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.LateReplies.Completion;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,24 +37,23 @@ public final class CallbackTurns {
     /** Actions that are added within this time share a turn. A change of threads costs much more than a quick query. */
     private static final long GATHER_NANOS = Duration.ofMillis(1).toNanos();
 
+    private static final Completion TAKEN = new Completion(new CompletableFuture<>(), false, 0, () -> {});
+
     private final Host host;
     private final Callbacks callbacks;
     private final LocalRequests requests;
     private final Host.Lane lane;
     private final LongSupplier applied;
     private final LongSupplier committed;
-    private final int lateMax;
 
-    /** The actions for which the lane has not waited, and that have not begun. */
-    private final AtomicInteger late = new AtomicInteger();
+    /** The actions for which the lane has not waited. */
+    private final LateReplies late;
 
     private @Nullable Turn gathered;
     private volatile @Nullable Turn awaited;
     private long leftNanos;
     private long roundEndIndex;
     private boolean hasEarlierTasks;
-
-    private record Completion(CompletableFuture<?> future, Runnable action) {}
 
     /** @param lane the apply lane */
     public CallbackTurns(
@@ -64,19 +64,33 @@ public final class CallbackTurns {
             LongSupplier committed) {
         host = context.host();
         callbacks = context.callbacks();
-        lateMax = context.options().pendingCommandsMax();
+        late = new LateReplies(context);
         this.requests = requests;
         this.lane = lane;
         this.applied = applied;
         this.committed = committed;
     }
 
-    /** Adds the action that completes this future. Call {@link #run} before the state changes or the task ends. */
-    public void add(CompletableFuture<?> future, Runnable action) {
+    /** Adds the reply to a command. Call {@link #run} before the state changes or the task ends. */
+    void addReply(CompletableFuture<Bytes> future, Reply reply) {
+        add(new Completion(future, true, reply.bytes().length(), () -> reply.complete(future)));
+    }
+
+    /** Does the same for the action that ends a query with an answer of this length. */
+    public void addAnswer(CompletableFuture<?> future, int bytes, Runnable action) {
+        add(new Completion(future, false, bytes, action));
+    }
+
+    /** Runs such an action without a turn, for a query that has run beside the state machine. Any thread. */
+    public void passAnswer(CompletableFuture<?> future, int bytes, Runnable action) {
+        late.add(new Completion(future, false, bytes, action));
+    }
+
+    private void add(Completion completion) {
         if (gathered == null) {
             gathered = new Turn(host.nanoTime());
         }
-        gathered.completions.add(new Completion(future, action));
+        gathered.completions.add(completion);
     }
 
     /** Runs the added actions if the first has waited for others long enough. */
@@ -97,13 +111,7 @@ public final class CallbackTurns {
         if (leftNanos > 0) {
             requests.batch(() -> await(turn));
         }
-        for (Completion rest : turn.takeRest()) {
-            late.incrementAndGet();
-            callbacks.complete(rest.future(), () -> {
-                late.decrementAndGet();
-                rest.action().run();
-            });
-        }
+        turn.passRest();
     }
 
     /** Returns whether the apply lane waits for the calling thread, which is then part of its batch. Any thread. */
@@ -112,12 +120,9 @@ public final class CallbackTurns {
         return turn != null && Thread.currentThread().equals(turn.thread);
     }
 
-    /** Throws if too many replies wait for the callbacks of earlier ones. No other limit counts them. Any thread. */
+    /** Throws if too many replies wait for the callbacks of earlier ones. Any thread. */
     void requireRoom() {
-        int count = late.get();
-        if (count >= lateMax && !LibraryCalls.isRenewing()) {
-            throw new ConsensusException.Overloaded(count + " replies wait for slow callbacks on this replica");
-        }
+        late.requireRoom();
     }
 
     private void beginRoundIfDue() {
@@ -139,7 +144,7 @@ public final class CallbackTurns {
                 long to = host.nanoTime();
                 long waited = Math.min(to - from, STEP_NANOS);
                 // Late actions are ahead of the turn, so callbacks run.
-                long ran = late.get() > 0 ? waited : Math.min(waited, turn.ranBetween(from, to));
+                long ran = late.isEmpty() ? Math.min(waited, turn.ranBetween(from, to)) : waited;
                 leftNanos -= ran + (waited - ran) / THREAD_WAIT_DIVISOR;
                 from = to;
             } while (leftNanos > 0 && !turn.ended.isDone());
@@ -180,10 +185,12 @@ public final class CallbackTurns {
             return start < end ? end - start : 0;
         }
 
-        /** Returns the actions that have not begun. The turn does not begin them any more. */
-        List<Completion> takeRest() {
+        /** Makes the actions late that have not begun. A turn that blocks must not keep their replies in memory. */
+        void passRest() {
             int count = completions.size();
-            return completions.subList(Math.min(count, next.getAndSet(count)), count);
+            List<Completion> rest = completions.subList(Math.min(count, next.getAndSet(count)), count);
+            rest.forEach(late::add);
+            Collections.fill(rest, TAKEN);
         }
     }
 }

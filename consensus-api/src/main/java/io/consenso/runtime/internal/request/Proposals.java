@@ -152,7 +152,7 @@ public final class Proposals {
                 if (RequestFuture.isOfLibrary(future)) {
                     reply.complete(future);
                 } else {
-                    turns.add(future, () -> reply.complete(future));
+                    turns.addReply(future, reply);
                 }
             }
             turns.run();

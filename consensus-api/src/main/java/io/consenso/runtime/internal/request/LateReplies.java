@@ -1,0 +1,80 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.request;
+
+import io.consenso.ConsensusException;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.MemoryBudget;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the replies that wait for a lane of {@link Callbacks} while the state machine goes on. Refusing new requests limits
+ * only their number, because the admitted ones may have replies of any size. So a reply that does not fit into the memory
+ * budget is dropped, and its future fails. Thread-safe.
+ */
+final class LateReplies {
+    /** A reply up to this size is never dropped. It takes about as much memory as its future. */
+    private static final int SMALL_BYTES = 256;
+
+    private static final String NO_ROOM =
+            "the replies that wait for slow callbacks have used up the memory budget of the"
+                    + " node; move their work to an executor of your own, or raise NodeOptions.memoryBytesMax";
+
+    private final Callbacks callbacks;
+    private final int countMax;
+    private final AtomicInteger count = new AtomicInteger();
+
+    /** Never closed, because the replies may outlast their replica. */
+    private final MemoryBudget.Account memory;
+
+    /** An action that completes a future with a reply of this length. */
+    record Completion(CompletableFuture<?> future, boolean isCommand, int bytes, Runnable action) {}
+
+    LateReplies(ReplicaContext context) {
+        callbacks = context.callbacks();
+        countMax = context.options().pendingCommandsMax();
+        memory = context.node().budget().open(MemoryBudget.Use.LOCAL_REQUESTS);
+    }
+
+    void add(Completion completion) {
+        CompletableFuture<?> future = completion.future();
+        int bytes = completion.bytes();
+        if (bytes <= SMALL_BYTES) {
+            add(future, 0, completion.action());
+        } else if (memory.tryAcquire(bytes)) {
+            add(future, bytes, completion.action());
+        } else {
+            ConsensusException failure = completion.isCommand()
+                    ? new ConsensusException.OutcomeUnknown("applied, but its reply was dropped: " + NO_ROOM)
+                    : new ConsensusException.Overloaded(NO_ROOM);
+            add(future, 0, () -> future.completeExceptionally(failure));
+        }
+    }
+
+    private void add(CompletableFuture<?> future, int heldBytes, Runnable action) {
+        count.incrementAndGet();
+        callbacks.complete(future, () -> {
+            count.decrementAndGet();
+            if (heldBytes > 0) {
+                memory.release(heldBytes);
+            }
+            action.run();
+        });
+    }
+
+    /** Returns whether all actions have begun. */
+    boolean isEmpty() {
+        return count.get() == 0;
+    }
+
+    /** Throws if too many replies wait, unless the calling thread renews a lease. No other limit counts them. */
+    void requireRoom() {
+        int now = count.get();
+        if (now >= countMax && !LibraryCalls.isRenewing()) {
+            throw new ConsensusException.Overloaded(now + " replies wait for slow callbacks on this replica");
+        }
+    }
+}
