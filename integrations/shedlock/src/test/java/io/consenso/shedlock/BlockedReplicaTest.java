@@ -89,6 +89,24 @@ class BlockedReplicaTest {
         }
     }
 
+    /** Only the feature protects a replica that has not applied or restored anything yet. */
+    @Test
+    void aCallbackThatBlocksBeforeTheFirstCommandStopsNoReplica() {
+        try (Simulation simulation = new Simulation(1)) {
+            SimulatedCluster<StateMachine> cluster = start(simulation, false);
+            PeerId only = cluster.awaitLeader(LIMIT);
+            SimulatedNode node = cluster.node(only);
+            Replica replica = cluster.replica(only).orElseThrow();
+
+            node.run(() -> {
+                var unused = replica.query(Bytes.ofUtf8("job")).thenRun(() -> node.takes(ofHours(1)));
+            });
+            simulation.run(ofSeconds(1));
+
+            assertThat(cluster.await(cluster.propose(only, UNLOCK), LIMIT)).isNotNull();
+        }
+    }
+
     @Test
     void aWrappedMachineIsRecognizedByItsSnapshot() {
         try (Simulation simulation = new Simulation(1)) {
