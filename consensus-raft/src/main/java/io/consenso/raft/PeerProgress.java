@@ -39,6 +39,12 @@ final class PeerProgress {
     private long heardAt;
     private long lastProgressAt;
 
+    /** The index where the last rewind began to send again. */
+    private long rewoundTo;
+
+    /** A rejection of a lower index may answer an append from before the last rewind. */
+    private long staleBelow;
+
     PeerProgress(PeerId peer, boolean isWitness, RaftOptions options, long next, long nowNanos) {
         this(peer, isWitness, options, next, nowNanos, 0);
     }
@@ -161,6 +167,7 @@ final class PeerProgress {
     /** Allows the next probe and restarts the wait for an answer. */
     void retry(long nowNanos) {
         isProbeSent = false;
+        staleBelow = 0;
         lastProgressAt = nowNanos;
     }
 
@@ -184,9 +191,29 @@ final class PeerProgress {
     boolean isCurrent(long rejectedIndex) {
         return switch (mode) {
             case PROBE -> rejectedIndex == next - 1;
-            case REPLICATE -> (rejectedIndex > match || !isMatchCertain()) && rejectedIndex < next;
+            case REPLICATE ->
+                (rejectedIndex > match || !isMatchCertain()) && rejectedIndex >= staleBelow && rejectedIndex < next;
             case SNAPSHOT -> false;
         };
+    }
+
+    /**
+     * Returns whether the leader may send from {@code index} on again without a probe. A peer that has received nothing
+     * of the last rewind may be dropping all entries, so it gets only probes.
+     */
+    boolean mayRewindTo(long index) {
+        return mode == Mode.REPLICATE && isMatchCertain() && index > rewoundTo;
+    }
+
+    /**
+     * Sends the entries from {@code index} on again, and goes on with new ones. So a later append reveals a further
+     * loss, while a lost probe would stop the peer for a heartbeat interval or two.
+     */
+    void rewindTo(long index) {
+        staleBelow = next - 1;
+        next = Math.max(match + 1, index);
+        rewoundTo = next;
+        inFlight.clear();
     }
 
     /** Sends probes from {@code index} on, or from the first unacknowledged index if that is higher. */
@@ -196,6 +223,7 @@ final class PeerProgress {
         }
         mode = Mode.PROBE;
         isProbeSent = false;
+        staleBelow = 0;
         next = Math.max(match + 1, index);
         inFlight.clear();
     }

@@ -249,12 +249,17 @@ final class Replication {
 
     /**
      * Continues at the highest index where the two logs can still match. This skips all conflicting entries of a term
-     * at once.
+     * at once. If the logs certainly match there, an append was lost, and no probe is needed.
      */
     void rejected(PeerId from, Message.AppendRejected reply) {
         PeerProgress peer = peers.get(from);
-        if (peer != null && peer.isCurrent(reply.previousIndex())) {
-            LogPosition conflict = reply.conflict();
+        if (peer == null || !peer.isCurrent(reply.previousIndex())) {
+            return;
+        }
+        LogPosition conflict = reply.conflict();
+        if (peer.mayRewindTo(conflict.index() + 1) && node.log().contains(conflict)) {
+            peer.rewindTo(conflict.index() + 1);
+        } else {
             long match = node.log().lastWithTermAtMost(conflict.index(), conflict.epoch());
             peer.probeFrom(Math.min(reply.previousIndex(), match + 1));
         }

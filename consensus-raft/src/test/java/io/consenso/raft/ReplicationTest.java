@@ -222,6 +222,60 @@ class ReplicationTest {
                 .containsExactly(to(N2, new Message.Append(1, at(1, 1), 1, List.of(command(2, "a")))));
     }
 
+    /** Returns a leader that has sent the entries 2 to 4 to n2, and has sent them again because entry 2 was lost. */
+    private static EngineHarness afterALostAppend() {
+        EngineHarness harness = new EngineHarness().leadCommitted();
+        List.of("a", "b", "c").forEach(payload -> harness.propose(payload).pollAndPersist());
+        assertThat(rejectAfterEntryOne(harness, 2))
+                .containsExactly(to(
+                        N2,
+                        new Message.Append(
+                                1, at(1, 1), 1, List.of(command(2, "a"), command(3, "b"), command(4, "c")))));
+        return harness;
+    }
+
+    private static List<Ready.Send<Message>> rejectAfterEntryOne(EngineHarness harness, long previousIndex) {
+        return harness.receive(N2, new Message.AppendRejected(1, previousIndex, at(1, 1)))
+                .poll()
+                .sendNow();
+    }
+
+    @Test
+    void newEntriesDoNotWaitForTheAnswerToRepeatedOnes() {
+        assertThat(afterALostAppend().propose("d").poll().sendNow())
+                .containsExactly(to(N2, new Message.Append(1, at(4, 1), 1, List.of(command(5, "d")))));
+    }
+
+    @Test
+    void allRejectionsOfOneGapRepeatTheEntriesOnce() {
+        EngineHarness harness = afterALostAppend();
+        assertThat(rejectAfterEntryOne(harness, 3)).isEmpty();
+        assertThat(harness.propose("d").poll().sendNow()).hasSize(1);
+    }
+
+    @Test
+    void aPeerThatAlsoMissesTheRepeatedEntriesGetsOnlyAProbe() {
+        EngineHarness harness = afterALostAppend();
+        harness.propose("d").pollAndPersist();
+        assertThat(rejectAfterEntryOne(harness, 4)).hasSize(1);
+        assertThat(harness.propose("e").poll().sendNow()).isEmpty();
+    }
+
+    @Test
+    void aHeartbeatRevealsTheLossOfAWholeRepeatedWindow() {
+        EngineHarness harness = new EngineHarness();
+        harness.options = harness.options.toBuilder()
+                .inFlightMax(2, 1 << 20)
+                .entriesBytesMax(2 * command(2, "a").size())
+                .build();
+        harness.leadCommitted().propose("a", "b", "c", "d").pollAndPersist();
+        assertThat(rejectAfterEntryOne(harness, 3)).hasSize(2);
+        harness.passTime(T / 10).poll();
+        assertThat(harness.receive(N2, new Message.HeartbeatReply(1, 0)).poll().sendNow())
+                .containsExactly(to(N2, new Message.Append(1, at(5, 1), 1, List.of())));
+        assertThat(rejectAfterEntryOne(harness, 5)).hasSize(1);
+    }
+
     @Test
     void heartbeatsCommitOnlyEntriesThatThePeerIsKnownToHave() {
         EngineHarness harness = new EngineHarness().leadCommitted();
