@@ -46,7 +46,7 @@ final class Candidate extends RaftRole {
     private final Set<PeerId> granted = new HashSet<>();
     private long deadline;
     private boolean isRefused;
-    private boolean isSuccessor;
+    private Optional<PeerId> predecessor = Optional.empty();
     private boolean isEarly;
     private boolean mustGiveWay;
     private boolean hasWithdrawn;
@@ -99,9 +99,9 @@ final class Candidate extends RaftRole {
     }
 
     /** Starts an election without a pre-vote, because the leader hands over to this replica (3.10). */
-    static Candidate afterTransfer(Node node) {
+    static Candidate afterTransfer(Node node, PeerId leader) {
         Candidate candidate = election(node, 0, Message.RequestTransferVote::new);
-        candidate.isSuccessor = true;
+        candidate.predecessor = Optional.of(leader);
         return candidate;
     }
 
@@ -120,9 +120,9 @@ final class Candidate extends RaftRole {
         return isPreVote;
     }
 
-    /** Returns whether the leader of the previous term has asked for this election. */
-    boolean isSuccessor() {
-        return isSuccessor;
+    /** Returns the leader of the previous term, if it has asked for this election. */
+    Optional<PeerId> predecessor() {
+        return predecessor;
     }
 
     boolean hasMajority() {

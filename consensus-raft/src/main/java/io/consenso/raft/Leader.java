@@ -48,13 +48,14 @@ final class Leader extends RaftRole {
     /**
      * Starts the term with a no-op entry, because a leader may only count copies of entries of its own term (3.6.2).
      */
-    Leader(Node node, boolean isSuccessor) {
+    Leader(Node node, Optional<PeerId> predecessor) {
         super(node);
         self = Optional.of(node.self());
         replication = new Replication(node);
+        predecessor.ifPresent(replication::handedOverBy);
         reconfiguration = new Reconfiguration(node, replication);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
-        guard = new LeaseGuard(node, lease, isSuccessor);
+        guard = new LeaseGuard(node, lease, predecessor.isPresent());
         reads = new ReadRounds(node::commitIndex, new ReadAnswers(node), lease);
         readQuorum = node.quorum();
         noopIndex = node.log().lastIndex() + 1;

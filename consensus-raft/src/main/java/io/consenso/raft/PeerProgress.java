@@ -28,6 +28,7 @@ final class PeerProgress {
     private final Window inFlight = new Window();
     private final CatchUpPace pace;
     private final long addedAt;
+    private final long firstNext;
     private long removedAt = Long.MAX_VALUE;
     private long forgetAtNanos = Long.MAX_VALUE;
     private Mode mode = Mode.PROBE;
@@ -55,6 +56,7 @@ final class PeerProgress {
         this.addedAt = addedAt;
         this.options = options;
         this.next = next;
+        firstNext = next;
         pace = new CatchUpPace(nowNanos);
         heardAt = nowNanos;
         lastProgressAt = nowNanos;
@@ -89,6 +91,10 @@ final class PeerProgress {
     /** Returns the highest index that the peer has acknowledged, or 0 if it lacks the entry that added it. */
     long match() {
         return isMatchCertain() ? match : 0;
+    }
+
+    boolean hasAcknowledged() {
+        return match > 0;
     }
 
     private boolean isMatchCertain() {
@@ -230,7 +236,12 @@ final class PeerProgress {
 
     /** Sends all unacknowledged entries again. */
     void probe() {
-        probeFrom(match + 1);
+        probeFrom(hasAcknowledged() ? match + 1 : firstNext);
+    }
+
+    /** Sends many appends from the start. This acknowledges nothing: the peer still checks each append. */
+    void skipProbe() {
+        mode = Mode.REPLICATE;
     }
 
     /** Ends the probes if the peer has the whole log. No append would end them while the group is idle. */

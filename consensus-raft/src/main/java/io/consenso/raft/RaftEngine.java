@@ -176,7 +176,7 @@ final class RaftEngine implements Engine<Message> {
     private void onTimeoutNow(PeerId from, Message.TimeoutNow request) {
         follow(from);
         if (node.isVoter() && !node.isWitness(node.self()) && node.log().last().equals(request.last())) {
-            become(Candidate.afterTransfer(node));
+            become(Candidate.afterTransfer(node, from));
         }
     }
 
@@ -184,7 +184,7 @@ final class RaftEngine implements Engine<Message> {
         if (role instanceof Candidate candidate && candidate.isPreVote() && candidate.hasMajority()) {
             become(candidate.election());
         } else if (role instanceof Candidate candidate && candidate.hasMajority()) {
-            become(new Leader(node, candidate.isSuccessor()));
+            become(new Leader(node, candidate.predecessor()));
         }
     }
 

@@ -41,6 +41,17 @@ final class Replication {
     }
 
     /**
+     * Sends entries to the former leader without a probe, because both had the same log at the hand-over. If its disk
+     * hangs, it answers no probe. But it must apply the commands that it has held back, to answer their callers.
+     */
+    void handedOverBy(PeerId predecessor) {
+        PeerProgress peer = peers.get(predecessor);
+        if (peer != null && !peer.isRemoved()) {
+            peer.skipProbe();
+        }
+    }
+
+    /**
      * Starts to replicate to the peers that the newest membership adds. The peers that it removes receive the log up to
      * the entry that removes them.
      */
@@ -93,6 +104,7 @@ final class Replication {
     boolean isActive(PeerId member) {
         PeerProgress peer = peer(member);
         return peer.mode() == PeerProgress.Mode.REPLICATE
+                && peer.hasAcknowledged()
                 && node.now() - peer.heardAt() < node.electionTimeoutNanos() / 2;
     }
 

@@ -334,6 +334,27 @@ final class RaftMutants {
                         "peer.probeFrom(Math.min(reply.previousIndex(), match + 1));",
                         "peer.probeFrom(reply.previousIndex() + 1);"),
                 mutant(
+                        "every-rejection-of-a-gap-repeats",
+                        "The leader repeats lost entries once, however many appends the peer rejects for them.",
+                        "PeerProgress",
+                        "staleBelow = next - 1;",
+                        "",
+                        "ReplicationTest#allRejectionsOfOneGapRepeatTheEntriesOnce"),
+                mutant(
+                        "rewinds-without-progress",
+                        "A peer that drops all entries gets probes, not whole windows.",
+                        "PeerProgress",
+                        "rewoundTo = next;",
+                        "",
+                        "ReplicationTest#aPeerThatAlsoMissesTheRepeatedEntriesGetsOnlyAProbe"),
+                mutant(
+                        "silent-predecessor-takes-over",
+                        "A leader hands over only to a voter that has acknowledged entries of its term.",
+                        "Replication",
+                        "&& peer.hasAcknowledged()",
+                        "",
+                        "PredecessorTest#aSilentPredecessorCannotTakeOver"),
+                mutant(
                         "previous-term-lost-on-the-wire",
                         "A decoded message equals the encoded one.",
                         "FrequentFrames",
