@@ -43,18 +43,13 @@ class HaltDuringMoveTest extends PartitionedTest {
                 .forEach(cluster::await);
         cluster.want(1, 2, 4);
         cluster.boot(4);
-        assertThat(cluster.simulation.runUntil(
-                        () -> cluster.replicasOf(cluster.group(0))
-                                .anyMatch(
-                                        replica -> replica.status().membership().contains(n(4))),
-                        PartitionedCluster.LONG))
-                .isTrue();
+        cluster.runUntil(() -> cluster.replicasOf(cluster.group(0))
+                .anyMatch(replica -> replica.status().membership().contains(n(4))));
     }
 
     private void halt(int node) {
         broken = node;
-        assertThat(cluster.simulation.runUntil(() -> !cluster.on(node).health().isLive(), PartitionedCluster.LONG))
-                .isTrue();
+        cluster.runUntil(() -> !cluster.on(node).health().isLive());
         broken = 0;
     }
 

@@ -27,13 +27,10 @@ class InterruptedMoveTest extends PartitionedTest {
     }
 
     private void awaitChange(int joining, boolean isDecided) {
-        assertThat(cluster.simulation.runUntil(
-                        () -> cluster.replicasOf(cluster.group(0))
-                                .flatMap(replica -> replica.status().membership().change().stream())
-                                .anyMatch(change -> change.isDecided() == isDecided
-                                        && change.voters().contains(n(joining))),
-                        PartitionedCluster.LONG))
-                .isTrue();
+        cluster.runUntil(() -> cluster.replicasOf(cluster.group(0))
+                .flatMap(replica -> replica.status().membership().change().stream())
+                .anyMatch(change ->
+                        change.isDecided() == isDecided && change.voters().contains(n(joining))));
     }
 
     @Test

@@ -232,8 +232,22 @@ public final class PartitionedCluster implements AutoCloseable {
     }
 
     public <T> T await(CompletableFuture<T> future) {
-        assertThat(simulation.runUntil(future::isDone, LONG)).as(this::describe).isTrue();
+        runUntil(future::isDone);
         return future.join();
+    }
+
+    /** Checks the condition after each event, so that it finds a short moment. */
+    public void runUntil(BooleanSupplier condition) {
+        assertThat(simulation.runUntil(condition, LONG)).as(this::describe).isTrue();
+    }
+
+    public boolean isReady(int number) {
+        return nodes.on(n(number)).filter(own -> own.health().isReady()).isPresent();
+    }
+
+    /** Waits only for the health of the node, as a rollout does. */
+    public void awaitReady(int number) {
+        until(() -> isReady(number));
     }
 
     /** Checks the condition ten times per second. */
@@ -265,10 +279,7 @@ public final class PartitionedCluster implements AutoCloseable {
         simulation.run(autopilots.interval().multipliedBy(8));
         return awaitPlacement(placement -> placement.isSettled()
                 && placement.nodes().stream().map(Placement.Member::id).toList().equals(List.copyOf(wanted.keySet()))
-                && wanted.keySet().stream()
-                        .map(PartitionedCluster::number)
-                        .allMatch(number -> nodes.on(n(number)).isPresent()
-                                && on(number).health().isReady()));
+                && wanted.keySet().stream().map(PartitionedCluster::number).allMatch(this::isReady));
     }
 
     public String describe() {

@@ -21,13 +21,11 @@ import org.junit.jupiter.api.Test;
 class RefillTest extends PartitionedTest {
     private boolean isBroken = true;
 
-    /** As a rollout does, it waits only for the health of each node. */
     private void replaceEachDisk() {
         for (int node : List.of(1, 2, 3)) {
             cluster.wipe(node);
             cluster.boot(node);
-            cluster.until(() -> cluster.running().contains(node)
-                    && cluster.on(node).health().isReady());
+            cluster.awaitReady(node);
             assertThat(cluster.on(node).replicas()).as(cluster::describe).hasSize(cluster.count);
             assertThat(cluster.on(node).directory())
                     .as(cluster::describe)
@@ -57,16 +55,14 @@ class RefillTest extends PartitionedTest {
         cluster.boot(1);
         for (int passed = 0; passed < 20_000; passed += 20) {
             cluster.run(20);
-            assertThat(cluster.running().contains(1) && cluster.on(1).health().isReady())
-                    .as(cluster::describe)
-                    .isFalse();
+            assertThat(cluster.isReady(1)).as(cluster::describe).isFalse();
         }
         assertThat(cluster.on(1).replicas())
                 .hasSize(cluster.count)
                 .allSatisfy((partition, replica) ->
                         assertThat(replica.health().isReady()).isTrue());
         cluster.simulation.network().unfilter();
-        cluster.until(() -> cluster.on(1).health().isReady());
+        cluster.awaitReady(1);
         replaceEachDisk();
     }
 
@@ -111,7 +107,7 @@ class RefillTest extends PartitionedTest {
     private void assertReadyOnlyWith(int copies, int node, long millis) {
         for (long passed = 0; passed < millis; passed += 20) {
             cluster.run(20);
-            if (cluster.running().contains(node) && cluster.on(node).health().isReady()) {
+            if (cluster.isReady(node)) {
                 all().forEach(partition -> assertThat(cluster.replicasOf(cluster.group(partition))
                                 .filter(replica -> replica.standing().phase() == Standing.Phase.MEMBER
                                         && replica.status()
@@ -185,10 +181,7 @@ class RefillTest extends PartitionedTest {
                         group.startsWith("orders.") && !group.equals(cluster.group(-1)) && isRemovingFirstNode(group)
                                 ? FrameFilter.Verdict.DROP
                                 : FrameFilter.Verdict.DELIVER);
-        assertThat(cluster.simulation.runUntil(
-                        () -> all().mapToObj(cluster::group).allMatch(this::isRemovingFirstNode),
-                        PartitionedCluster.LONG))
-                .isTrue();
+        cluster.runUntil(() -> all().mapToObj(cluster::group).allMatch(this::isRemovingFirstNode));
         addFourthNode();
         cluster.simulation.network().unfilter();
         assertFirstNodeWaitsForTheFourth();

@@ -100,8 +100,7 @@ class ReplacedCopyTest extends PartitionedTest {
         cluster.restore(4, 0, backup);
         cluster.want(4, 5, 6);
         cluster.boot(4, 5, 6);
-        cluster.until(
-                () -> cluster.running().contains(4) && cluster.on(4).health().isReady());
+        cluster.awaitReady(4);
         addToAll(cluster.member(4), 1);
 
         cluster.want(1, 2, 3, 4, 5, 6);

@@ -90,15 +90,13 @@ class UpgradeDuringMoveTest extends PartitionedTest {
         return new Load(cluster, cluster.client(1), Duration.ofMillis(200), all());
     }
 
-    /** As a rollout does, it waits only for the health of each node. */
     private void upgrade(int... nodes) {
         for (int node : nodes) {
             cluster.await(cluster.stop(node));
             cluster.run(100);
             upgraded.add(node);
             cluster.boot(node);
-            cluster.until(() -> cluster.running().contains(node)
-                    && cluster.on(node).health().isReady());
+            cluster.awaitReady(node);
         }
     }
 

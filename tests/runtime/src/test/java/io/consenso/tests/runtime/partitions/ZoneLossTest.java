@@ -36,12 +36,8 @@ class ZoneLossTest extends PartitionedTest {
             addToAll(cluster.member(3), 1);
             cluster.want(2, 3, 4);
             cluster.boot(4);
-            assertThat(cluster.simulation.runUntil(
-                            () -> cluster.replicasOf(cluster.group(partition))
-                                    .anyMatch(replica ->
-                                            stage.test(replica.status().membership())),
-                            PartitionedCluster.LONG))
-                    .isTrue();
+            cluster.runUntil(() -> cluster.replicasOf(cluster.group(partition))
+                    .anyMatch(replica -> stage.test(replica.status().membership())));
             cluster.crash(zone);
             addToAll(cluster.client(3), 2);
             cluster.run(5_000);
