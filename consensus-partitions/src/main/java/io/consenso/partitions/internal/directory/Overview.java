@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -148,36 +147,6 @@ final class Overview {
                 : Optional.empty();
     }
 
-    /**
-     * Returns the nodes that partitions with too few copies wait for. Before the first backup is in use, these are all.
-     * Otherwise only a plan or a lost copy names some, so a disagreement during a rollout makes no other node unready.
-     */
-    private Set<String> awaited() {
-        Predicate<Row> hasData = row -> survey.of(row.getPartition()).values().stream()
-                .anyMatch(holding -> holding.getStage() != Holding.Stage.EMPTY);
-        if (rows().noneMatch(row -> survey.hasGroup(row.getPartition())) && rows().anyMatch(hasData)) {
-            return survey.nodes().keySet();
-        }
-        Set<String> awaited = new TreeSet<>();
-        if (!rows().filter(hasData).allMatch(round::isConfirmed)) {
-            // Any node without a partition may be a holder that has lost its disk.
-            awaited.addAll(survey.nodes().keySet());
-            rows().forEach(row -> awaited.removeAll(having(row)));
-        }
-        // A lost copy counts until its place is filled, also if it was leaving, or is one of the directory.
-        round.table().rows().values().stream()
-                .filter(hasData.and(round::isConfirmed))
-                .forEach(row -> {
-                    awaited.addAll(row.getLostList());
-                    awaited.addAll(Table.without(row.getHoldersList(), having(row)));
-                });
-        plan.ifPresent(known -> rows().filter(row ->
-                        row.getHoldersCount() < known.target(row.getPartition()).size())
-                .filter(hasData.and(row -> row.getWantedList().stream().allMatch(survey::answers)))
-                .forEach(row -> awaited.addAll(Table.without(known.target(row.getPartition()), row.getHoldersList()))));
-        return awaited;
-    }
-
     /** Returns for each node that answers the rows of the partitions that it has or should have. */
     Map<String, Assignment> assignments() {
         boolean mayFound = Steps.mayFound(round);
@@ -193,13 +162,14 @@ final class Overview {
             }
         }
         List<NodeEntry> directory = round.table().nodesOf(Names.DIRECTORY);
-        Set<String> awaited = awaited();
+        MissingCopies missing = new MissingCopies(round, plan);
         Map<String, Assignment> assignments = new TreeMap<>();
         duties.forEach((node, own) -> assignments.put(
                 node,
                 Assignment.newBuilder()
                         .setFounded(round.table().header().getFounded())
-                        .setAwaitsCopies(awaited.contains(node))
+                        .setMissingCopy(missing.of(node).orElse(""))
+                        .setRun(survey.run(node))
                         .addAllDuties(own)
                         .addAllNodes(own.stream()
                                 .flatMap(duty -> duty.getWantedList().stream())

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,6 +36,11 @@ final class Survey {
 
     boolean answers(String node) {
         return nodes.containsKey(node);
+    }
+
+    /** Returns the run of a node that answers. */
+    long run(String node) {
+        return Objects.requireNonNull(nodes.get(node)).holdings().getRun();
     }
 
     /** Returns the nodes that have anything of the partition, even an empty replica. */

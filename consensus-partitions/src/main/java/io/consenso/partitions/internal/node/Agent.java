@@ -157,6 +157,10 @@ final class Agent {
         return orders.duties();
     }
 
+    Optional<String> missingCopy() {
+        return orders.missingCopy();
+    }
+
     /** Returns the first thing that keeps failing, with the remedy. */
     Optional<String> problem() {
         return orders.failure()
@@ -317,7 +321,8 @@ final class Agent {
         // Rule 2: it serves only the group whose id the directory has stored.
         boolean isConfirmed = confirmedId != null && confirmedId == groupId;
         held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced));
-        Holding.Builder holding = held.describe(status);
+        Holding.Builder holding =
+                held.describe(status).setFoundAtStart(store.foundAtStart().contains(partition));
         Duty duty = duties().get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
                 && status.membership().isVoter(PeerId.of(self));

@@ -213,7 +213,8 @@ final class DirectoryLink {
                 .setZone(settings.zone())
                 .setAddress(channel.transport().address())
                 .setList(reader.get().digest())
-                .setFounded(record.getFounded());
+                .setFounded(record.getFounded())
+                .setFilled(record.getFilled());
         return record.hasDirectory() ? state.setDirectory(record.getDirectory()) : state;
     }
 

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 /** What this node has of each partition, as it reports that to the directory. Lane of the agent, except {@link #published}. */
 final class Inventory {
     private final Channel channel;
+    private final long run;
     private final SortedMap<Integer, Holding> holdings = new TreeMap<>();
     private final SortedSet<Integer> unready = new TreeSet<>();
     private boolean isChanged = true;
@@ -22,9 +23,15 @@ final class Inventory {
 
     record Published(long version, Holdings holdings) {}
 
-    Inventory(Channel channel, long firstVersion) {
+    Inventory(Channel channel, long run) {
         this.channel = channel;
-        published = new Published(firstVersion, Holdings.getDefaultInstance());
+        this.run = run;
+        published = new Published(run, Holdings.getDefaultInstance());
+    }
+
+    /** Returns the random number of this start of the node. */
+    long run() {
+        return run;
     }
 
     Published published() {
@@ -68,6 +75,7 @@ final class Inventory {
                                     .map(node -> channel.entry(PeerId.of(node)))
                                     .toList())
                             .setProblem(problem)
+                            .setRun(run)
                             .build());
         }
     }

@@ -101,9 +101,13 @@ final class LocalStore {
         }
     }
 
-    void follow(Identity directory, boolean isFounded, Map<Integer, Long> groupIds) throws IOException {
-        NodeRecord.Builder next =
-                record.toBuilder().clearPromised().clearConfirmed().setFounded(record.getFounded() || isFounded);
+    void follow(Identity directory, boolean isFounded, boolean isFilled, Map<Integer, Long> groupIds)
+            throws IOException {
+        NodeRecord.Builder next = record.toBuilder()
+                .clearPromised()
+                .clearConfirmed()
+                .setFounded(record.getFounded() || isFounded)
+                .setFilled(record.getFilled() || isFilled);
         if (record.hasDirectory() && Identities.differ(directory, record.getDirectory())) {
             next.clearFormerDirectories()
                     .addAllFormerDirectories(Identities.plus(record.getFormerDirectoriesList(), record.getDirectory()));

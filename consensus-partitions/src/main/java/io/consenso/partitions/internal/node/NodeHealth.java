@@ -60,24 +60,8 @@ record NodeHealth(
                 : Optional.empty();
     }
 
-    /** Returns whether the node serves all that is planned for it. Backups that have not begun to spread do not count. */
-    boolean hasShare() {
-        return agent.duties().values().stream()
-                        .filter(duty -> duty.getPartition() != Names.DIRECTORY && duty.hasIdentity())
-                        .anyMatch(duty -> duty.getHoldersList().contains(self)
-                                && (duty.getHoldersCount() > 1
-                                        || duty.getIdentity().getHistoryId() == 0))
-                && health(true, false).isReady();
-    }
-
-    /**
-     * Returns the health of the copies.
-     *
-     * @param hasDirectory whether the directory answers; without it, no further copy comes
-     * @param hasHadShare whether {@link #hasShare} was true before. Then missing copies do not count, because all nodes may get
-     *     some at the same time
-     */
-    Health health(boolean hasDirectory, boolean hasHadShare) {
+    /** Returns the health of the copies. */
+    Health health() {
         Map<Integer, Duty> duties = agent.duties();
         SortedMap<Integer, String> problems = new TreeMap<>();
         for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {
@@ -89,40 +73,29 @@ record NodeHealth(
                 return new Health(false, health.problem().map(problem -> settings.group(partition) + ": " + problem));
             }
             Duty duty = duties.get(partition);
-            if (duty == null
-                    ? held.phase() == Standing.Phase.MEMBER
-                    : isNeeded(duty, hasHadShare) || awaitsSuccessor(duty, held)) {
+            if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty) || awaitsSuccessor(duty, held)) {
                 health.problem()
                         .or(() -> held.serves() ? Optional.empty() : Optional.of("the directory has not confirmed it"))
                         .ifPresent(problem -> problems.put(partition, problem));
             }
         }
         duties.values().stream()
-                .filter(duty -> isNeeded(duty, hasHadShare)
-                        || (!hasHadShare && duty.getHoldersList().contains(self)))
+                .filter(this::isNeeded)
                 .filter(duty -> replicas.find(duty.getPartition()).isEmpty())
                 .forEach(duty -> problems.put(duty.getPartition(), "not started"));
-        // Rule 5: the partitions serve without the directory. But a rollout must wait until its lost copy is replaced.
-        if (hasHadShare || !hasDirectory) {
-            problems.remove(Names.DIRECTORY);
-        }
+        // Rule 5: the partitions serve without the directory.
+        problems.remove(Names.DIRECTORY);
         return new Health(
                 true,
                 problem(problems)
-                        .or(() -> hasDirectory
-                                        && !hasHadShare
-                                        && agent.assignment().getAwaitsCopies()
-                                ? Optional.of("waits for partitions that have too few copies")
-                                : Optional.empty())
+                        .or(agent::missingCopy)
                         .map(problem ->
                                 problem + advice().map(text -> "; " + text).orElse("")));
     }
 
-    /** A copy that only moves here is not needed yet. One that replaces a lost copy is. */
-    private boolean isNeeded(Duty duty, boolean hasHadShare) {
-        return duty.getWantedList().contains(self)
-                && (duty.getHoldersList().contains(self)
-                        || (!hasHadShare && duty.getHoldersCount() < settings.copies()));
+    /** A copy that only moves here is not needed yet. */
+    private boolean isNeeded(Duty duty) {
+        return duty.getWantedList().contains(self) && duty.getHoldersList().contains(self);
     }
 
     /** A leaving copy counts until its replacement is decided. */

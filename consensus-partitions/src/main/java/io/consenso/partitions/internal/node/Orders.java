@@ -27,8 +27,10 @@ final class Orders {
     private volatile List<NodeEntry> promised = List.of();
     private volatile Map<Integer, Duty> duties = Map.of();
     private volatile Optional<String> failure = Optional.empty();
+    private volatile Optional<String> missingCopy;
 
     // Lane only.
+    private boolean hasAllCopies;
     private Given followed = given;
     private Map<String, String> addresses = Map.of();
 
@@ -39,6 +41,10 @@ final class Orders {
         this.store = store;
         this.replicas = replicas;
         this.inventory = inventory;
+        // Rule 5: only a new disk needs the directory to become ready.
+        missingCopy = store.record().getFilled()
+                ? Optional.empty()
+                : Optional.of("has a new disk, and waits until the directory has checked its copies");
     }
 
     void give(Optional<Identity> directory, Assignment assignment) {
@@ -65,6 +71,11 @@ final class Orders {
         return failure;
     }
 
+    /** Returns what the directory makes this node wait for after its start. */
+    Optional<String> missingCopy() {
+        return missingCopy;
+    }
+
     /** Makes the last assignment valid, and returns the partitions for which that changes something. */
     @SuppressWarnings("ReferenceEquality") // each assignment is a new object, and comparing their content would be slow
     List<Integer> follow() {
@@ -89,8 +100,11 @@ final class Orders {
         assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
         NodeRecord record = store.record();
         Map<Integer, Long> confirmed = store.confirmed();
+        // Copies that are missed later do not count, because all nodes may get some at the same time.
+        boolean isVerdict = !hasAllCopies && assignment.getFounded() && assignment.getRun() == inventory.run();
+        boolean isFilled = isVerdict && assignment.getMissingCopy().isEmpty();
         if (orders.directory().isPresent()) {
-            store.follow(orders.directory().get(), assignment.getFounded(), confirmations(assignment));
+            store.follow(orders.directory().get(), assignment.getFounded(), isFilled, confirmations(assignment));
         }
         // Nearly all assignments change a few duties, and nothing else.
         boolean concernsAll = !named.equals(addresses)
@@ -104,6 +118,10 @@ final class Orders {
                 .toList();
         addresses = named;
         duties = next;
+        if (isVerdict) {
+            hasAllCopies = isFilled;
+            missingCopy = isFilled ? Optional.empty() : Optional.of(ForeignText.line(assignment.getMissingCopy()));
+        }
         return concerned;
     }
 

@@ -57,8 +57,6 @@ public final class PartitionNode {
     private final Router router;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
-    private volatile boolean hasDirectory;
-    private volatile boolean hasHadShare;
     private volatile boolean isDraining;
     private volatile boolean isClosed;
 
@@ -124,7 +122,7 @@ public final class PartitionNode {
         if (isClosed) {
             return new Health(false, Optional.of("closed"));
         }
-        Health copies = health.health(hasDirectory, hasHadShare);
+        Health copies = health.health();
         return copies.isReady() ? router.health() : copies;
     }
 
@@ -149,8 +147,6 @@ public final class PartitionNode {
 
     private void tick() {
         link.tick();
-        hasDirectory = link.leader().isPresent();
-        hasHadShare = hasHadShare || (hasDirectory && health.hasShare());
         logAdvice();
         if (isDraining && isDrained()) {
             drained.complete(true);
@@ -235,7 +231,6 @@ public final class PartitionNode {
                 link.onReport(from, packet.getReport());
             } else if (packet.hasReply()) {
                 link.onReply(from, packet.getReply());
-                hasDirectory = link.leader().isPresent();
             } else if (!packet.getPlacementReply().getOrigin().isEmpty()) {
                 lookups.passOn(packet.getPlacementReply());
             } else if (packet.hasLocated()) {

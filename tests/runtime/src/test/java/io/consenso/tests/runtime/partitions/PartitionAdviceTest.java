@@ -159,6 +159,15 @@ class PartitionAdviceTest extends PartitionedTest {
     }
 
     @Test
+    void theNodeWithTheBackupsIsReadyWhileTheySpread() {
+        restoreOnFirstNode(2);
+        cluster.awaitReady(1);
+        assertThat(cluster.on(1).replicas().values())
+                .hasSize(2)
+                .allMatch(replica -> replica.status().membership().voters().size() < 3);
+    }
+
+    @Test
     void nodesThatServeStayReadyWhileTheyGetFurtherCopies() {
         foundHeavy(4, node -> {});
         cluster.found(new int[] {1, 2, 3, 4}, 4);

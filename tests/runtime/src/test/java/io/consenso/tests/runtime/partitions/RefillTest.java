@@ -12,6 +12,7 @@ import io.consenso.testkit.simulation.FrameFilter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,19 +104,20 @@ class RefillTest extends PartitionedTest {
                 .containsOnly(all);
     }
 
-    /** Fails if the node is ready while a partition has fewer voters with data. */
+    /** Fails if the node is ready while a partition or the directory has fewer voters with data. */
     private void assertReadyOnlyWith(int copies, int node, long millis) {
         for (long passed = 0; passed < millis; passed += 20) {
             cluster.run(20);
             if (cluster.isReady(node)) {
-                all().forEach(partition -> assertThat(cluster.replicasOf(cluster.group(partition))
-                                .filter(replica -> replica.standing().phase() == Standing.Phase.MEMBER
-                                        && replica.status()
-                                                .membership()
-                                                .isVoter(replica.node().self()))
-                                .count())
-                        .as(cluster::describe)
-                        .isGreaterThanOrEqualTo(copies));
+                IntStream.range(-1, cluster.count)
+                        .forEach(partition -> assertThat(cluster.replicasOf(cluster.group(partition))
+                                        .filter(replica -> replica.standing().phase() == Standing.Phase.MEMBER
+                                                && replica.status()
+                                                        .membership()
+                                                        .isVoter(replica.node().self()))
+                                        .count())
+                                .as(cluster::describe)
+                                .isGreaterThanOrEqualTo(copies));
             }
         }
     }
@@ -220,5 +222,117 @@ class RefillTest extends PartitionedTest {
             assertReadyOnlyWith(3, 4, 5_000);
             cluster.awaitSettled();
         }
+    }
+
+    /** Empties the node, and stops it when the first partition has removed its copy. */
+    private void wipeUntilRemoved(int node) {
+        cluster.wipe(node);
+        cluster.boot(node);
+        cluster.runUntil(() -> cluster.replicasOf(cluster.group(0))
+                .anyMatch(replica -> replica.status().membership().members().size() == 2));
+        cluster.crash(node);
+    }
+
+    /** Stops all three nodes, and leaves them only the backup of the directory on the first. */
+    private void restoreDirectory(byte[] backup) {
+        Stream.of(1, 2, 3)
+                .forEach(node -> cluster.offline(node, storage -> {
+                    if (storage.groups().contains(cluster.group(-1))) {
+                        storage.removeGroup(cluster.group(-1));
+                    }
+                }));
+        cluster.restore(1, -1, backup);
+    }
+
+    private String problemOf(int node) {
+        return cluster.on(node).health().problem().orElse("");
+    }
+
+    @Test
+    void theNodeRestartsBeforeItIsFilled() {
+        foundThreeZones();
+        wipeUntilRemoved(3);
+        cluster.simulation.network().partition(List.of(n(3)));
+        cluster.boot(3);
+        assertReadyOnlyWith(3, 3, 1_000);
+        cluster.simulation.network().heal();
+        assertReadyOnlyWith(3, 3, 5_000);
+        assertThat(problemOf(3)).isEmpty();
+    }
+
+    @Test
+    void theNodeLosesTheDirectoryBeforeItIsFilled() {
+        foundThreeZones();
+        cluster.wipe(1);
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) -> to.equals(n(1)) && group.equals(cluster.group(-1))
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+        cluster.boot(1);
+        assertReadyOnlyWith(3, 1, 5_000);
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) -> to.equals(n(1)) && !group.contains("-of-")
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+        assertReadyOnlyWith(3, 1, 2_000);
+        assertThat(problemOf(1)).contains("the directory has no leader that this node can reach");
+        cluster.simulation.network().unfilter();
+        cluster.awaitReady(1);
+    }
+
+    @Test
+    void aRestoredDirectoryHasNoPlanAndHasNotSeenTheLoss() {
+        foundThreeZones();
+        byte[] backup = cluster.backup(-1);
+        wipeUntilRemoved(3);
+        cluster.wipe(3);
+        restoreDirectory(backup);
+        cluster.settings = (number, builder) -> builder.zone(number == 3 ? "z0" : "z2");
+        cluster.boot(1, 2, 3);
+        assertReadyOnlyWith(3, 3, 6_000);
+        assertThat(problemOf(3)).contains("add nodes in another zone");
+        assertThat(Stream.of(1, 2)).allMatch(cluster::isReady);
+
+        cluster.useZones();
+        cluster.crash(1);
+        cluster.boot(1);
+        assertReadyOnlyWith(3, 3, 6_000);
+        cluster.awaitSettled();
+    }
+
+    @Test
+    void aRestoredDirectoryHasNoPlanAndOneCopy() {
+        foundThreeZones();
+        restoreDirectory(cluster.backup(-1));
+        cluster.wipe(3);
+        cluster.settings = (number, builder) -> builder.zone(number == 3 ? "z0" : "z2");
+        cluster.boot(1, 2, 3);
+        assertReadyOnlyWith(3, 3, 8_000);
+        assertThat(problemOf(3)).contains("orders.directory", "add nodes in another zone");
+    }
+
+    @Test
+    void theNodeIsNotWantedAnyMoreAndItsSuccessorIsLate() {
+        foundWithBrokenFourthNode(1);
+        wipeUntilRemoved(1);
+        cluster.want(2, 3, 4);
+        cluster.wipe(1);
+        cluster.boot(1, 4);
+        assertReadyOnlyWith(3, 1, 3_000);
+    }
+
+    @Test
+    void aNodeThatWaitsForAStuckSuccessorNamesTheRemedy() {
+        foundWithBrokenFourthNode(2);
+        addFourthNode();
+        cluster.wipe(1);
+        cluster.boot(1);
+        assertReadyOnlyWith(3, 1, 5_000);
+        assertThat(problemOf(1)).contains("no space", "repair [n4], or take them from the wanted members");
+        cluster.want(1, 2, 3);
+        assertReadyOnlyWith(3, 1, 3_000);
+        assertThat(problemOf(1)).isEmpty();
     }
 }

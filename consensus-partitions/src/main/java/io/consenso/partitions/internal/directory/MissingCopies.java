@@ -1,0 +1,106 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.partitions.internal.directory;
+
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.Row;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides when a node that has started may become ready: when each copy that it has lost is replaced. So a rollout that waits
+ * for each node never takes the data of a majority.
+ *
+ * <p>A new disk does not know what the old one had. So it also waits for each group whose row cannot tell who lacks a copy.
+ */
+final class MissingCopies {
+    /** A directory of this size survives the loss of a disk. */
+    private static final int DIRECTORY_COPIES = 3;
+
+    private final Round round;
+    private final Survey survey;
+    private final Optional<Plan> plan;
+    private final List<String> newDisks;
+    private final Map<String, String> reasons = new HashMap<>();
+
+    MissingCopies(Round round, Optional<Plan> plan) {
+        this.round = round;
+        this.plan = plan;
+        survey = round.survey();
+        newDisks = survey.nodes().entrySet().stream()
+                .filter(node -> !node.getValue().state().getFilled())
+                .map(Map.Entry::getKey)
+                .toList();
+        boolean hasHeardAll = round.hasHeardAll();
+        for (int partition = Names.DIRECTORY; partition < round.settings().count(); partition++) {
+            Row row = round.table().row(partition);
+            // A partition without any data has nothing to lose, and only its holders wait for a backup.
+            if (!hasHeardAll || hasData(partition)) {
+                awaited(row).forEach(node -> reasons.computeIfAbsent(node, first -> reason(row, first)));
+            }
+        }
+    }
+
+    /** Returns why the node must wait. */
+    Optional<String> of(String node) {
+        return Optional.ofNullable(reasons.get(node));
+    }
+
+    private boolean hasData(int partition) {
+        return survey.of(partition).values().stream().anyMatch(copy -> copy.getStage() != Holding.Stage.EMPTY);
+    }
+
+    private Set<String> awaited(Row row) {
+        if (!round.isConfirmed(row)) {
+            return Set.copyOf(newDisks);
+        }
+        Set<String> nodes = new HashSet<>(row.getLostList());
+        nodes.addAll(Table.without(row.getHoldersList(), survey.at(row.getPartition(), Holding.Stage.MEMBER)));
+        if (!isCurrent(row)) {
+            // The node may have become a voter before it lost its disk.
+            Table.joining(row).stream().filter(newDisks::contains).forEach(nodes::add);
+        }
+        if (row.getHoldersCount() + row.getLostCount() < copies(row)) {
+            newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
+            plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
+                    .map(known -> Table.without(known.target(row.getPartition()), row.getHoldersList()))
+                    .ifPresent(nodes::addAll);
+        }
+        return nodes;
+    }
+
+    private boolean isCurrent(Row row) {
+        return survey.leader(row)
+                .map(survey.of(row.getPartition())::get)
+                .filter(leader -> leader.hasMembers() && leader.getMembers().getIndex() == row.getMembersIndex())
+                .isPresent();
+    }
+
+    private int copies(Row row) {
+        return row.getPartition() == Names.DIRECTORY
+                ? Math.min(DIRECTORY_COPIES, round.list().members().size())
+                : round.settings().copies();
+    }
+
+    /** The node with the backup of a partition is ready while that spreads, so that clients can reach it. */
+    private boolean hasBrought(Row row, String node) {
+        Holding copy = survey.of(row.getPartition()).get(node);
+        return row.getPartition() != Names.DIRECTORY
+                && row.getHoldersList().contains(node)
+                && copy != null
+                && copy.getFoundAtStart();
+    }
+
+    private String reason(Row row, String node) {
+        List<String> others = Table.without(Table.joining(row), List.of(node));
+        return "waits until " + round.settings().group(row.getPartition()) + " has all its copies"
+                + (others.isEmpty()
+                        ? ""
+                        : "; if that lasts, repair " + others + ", or take them from the wanted members");
+    }
+}
