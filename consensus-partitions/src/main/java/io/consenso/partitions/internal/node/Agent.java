@@ -90,7 +90,7 @@ final class Agent {
         self = node.self().value();
         lane = Surroundings.capture().around(host.lane(settings.names().set() + "-replicas"));
         handOvers = new HandOvers(settings, host, () -> lane.defer(this::continueHandOvers));
-        inventory = new Inventory(channel, host.random().nextLong());
+        inventory = new Inventory(host.random().nextLong());
         orders = new Orders(store, replicas, inventory);
     }
 

@@ -47,7 +47,7 @@ final class Bootstrap {
 
     /** Adds what this node knows. */
     Hello.Builder describe(Hello.Builder hello) {
-        List<Holding> held = agent.published().holdings().getPartitionsList();
+        List<Holding> held = List.copyOf(agent.published().partitions());
         Predicate<Holding> isDirectory = holding -> holding.getPartition() == Names.DIRECTORY;
         Predicate<Holding> isBackup = holding -> holding.getStage() == Holding.Stage.RESTORED;
         Predicate<Holding> hasGroup =
@@ -95,7 +95,7 @@ final class Bootstrap {
     }
 
     private boolean isDirectoryRestored() {
-        return agent.published().holdings().getPartitionsList().stream()
+        return agent.published().partitions().stream()
                 .anyMatch(held -> held.getPartition() == Names.DIRECTORY && held.getStage() == Holding.Stage.RESTORED);
     }
 

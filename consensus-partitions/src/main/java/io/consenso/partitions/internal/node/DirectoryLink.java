@@ -269,7 +269,7 @@ final class DirectoryLink {
                     .setHoldingsVersion(own.version())
                     .setAssignmentVersion(assignmentVersion);
             if (leader.isPresent() && own.version() != last.getHoldingsVersion()) {
-                report.setHoldings(own.holdings());
+                report.setHoldings(own.encode(channel));
             }
             channel.send(to, Packet.newBuilder().setReport(report));
         }

@@ -6,27 +6,45 @@ import io.consenso.PeerId;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.Holdings;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 
-/** What this node has of each partition, as it reports that to the directory. Lane of the agent, except {@link #published}. */
+/**
+ * What this node has of each partition, as it reports that to the directory. The lane of the agent changes it; any thread reads
+ * the {@link Published} part.
+ */
 final class Inventory {
-    private final Channel channel;
     private final long run;
     private final SortedMap<Integer, Holding> holdings = new TreeMap<>();
     private final SortedSet<Integer> unready = new TreeSet<>();
-    private boolean isChanged = true;
+    private final Set<Integer> changed = new TreeSet<>();
+    private final Map<Integer, Holding> shown = new ConcurrentSkipListMap<>();
     private volatile Published published;
 
-    record Published(long version, Holdings holdings) {}
+    /** @param partitions a view, which may be newer than the version; then a later version follows */
+    record Published(long run, long version, Collection<Holding> partitions, String problem) {
+        Holdings encode(Channel channel) {
+            Holdings.Builder all = Holdings.newBuilder().setRun(run).setProblem(problem);
+            Set<String> named = new TreeSet<>();
+            for (Holding holding : partitions) {
+                all.addPartitions(holding);
+                named.addAll(holding.getMembers().getVotersList());
+            }
+            named.forEach(node -> all.addNodes(channel.entry(PeerId.of(node))));
+            return all.build();
+        }
+    }
 
-    Inventory(Channel channel, long run) {
-        this.channel = channel;
+    Inventory(long run) {
         this.run = run;
-        published = new Published(run, Holdings.getDefaultInstance());
+        published = new Published(run, run, Collections.unmodifiableCollection(shown.values()), "");
     }
 
     /** Returns the random number of this start of the node. */
@@ -47,7 +65,9 @@ final class Inventory {
     }
 
     void put(Holding holding) {
-        isChanged |= !holding.equals(holdings.put(holding.getPartition(), holding));
+        if (!holding.equals(holdings.put(holding.getPartition(), holding))) {
+            changed.add(holding.getPartition());
+        }
         if (holding.getReady()) {
             unready.remove(holding.getPartition());
         } else {
@@ -58,25 +78,16 @@ final class Inventory {
     void remove(int partition) {
         holdings.remove(partition);
         unready.remove(partition);
-        isChanged = true;
+        changed.add(partition);
     }
 
+    /** Takes time only for what has changed, because it runs after each start of a replica. */
     void publish(String problem) {
-        if (isChanged || !problem.equals(published.holdings().getProblem())) {
-            isChanged = false;
-            Set<String> named = new TreeSet<>();
-            holdings.values()
-                    .forEach(holding -> named.addAll(holding.getMembers().getVotersList()));
-            published = new Published(
-                    published.version() + 1,
-                    Holdings.newBuilder()
-                            .addAllPartitions(holdings.values())
-                            .addAllNodes(named.stream()
-                                    .map(node -> channel.entry(PeerId.of(node)))
-                                    .toList())
-                            .setProblem(problem)
-                            .setRun(run)
-                            .build());
+        Published before = published;
+        if (!changed.isEmpty() || !problem.equals(before.problem())) {
+            changed.forEach(partition -> shown.compute(partition, (same, old) -> holdings.get(same)));
+            changed.clear();
+            published = new Published(run, before.version() + 1, before.partitions(), problem);
         }
     }
 }

@@ -42,7 +42,7 @@ record NodeHealth(
 
     /** Returns why a backup that should continue does not. Its autopilot remembers the old group until a restart. */
     private Optional<String> ofBackup() {
-        return agent.published().holdings().getPartitionsList().stream()
+        return agent.published().partitions().stream()
                 .filter(holding -> holding.getStage() == Holding.Stage.RESTORED)
                 .flatMap(holding -> Stream.ofNullable(agent.duties().get(holding.getPartition())))
                 .filter(duty -> duty.getWantedList().equals(List.of(self)))

@@ -169,7 +169,7 @@ public final class PartitionNode {
     /** If the source fails, its last list counts. */
     private boolean isDrained() {
         Map<String, String> wanted = reader.get().members();
-        boolean isNeeded = agent.published().holdings().getPartitionsCount() > 0
+        boolean isNeeded = !agent.published().partitions().isEmpty()
                 || agent.duties().values().stream()
                         .anyMatch(duty -> duty.getWantedList().contains(self))
                 || store.record().getPromisedList().stream()
