@@ -5,11 +5,13 @@ package io.consenso.raft;
 import static io.consenso.raft.EngineHarness.N2;
 import static io.consenso.raft.EngineHarness.N3;
 import static io.consenso.raft.EngineHarness.at;
+import static io.consenso.raft.EngineHarness.entry;
 import static io.consenso.raft.EngineHarness.noop;
 import static io.consenso.raft.EngineHarness.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.SnapshotMeta;
 import io.consenso.spi.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,5 +47,22 @@ class PredecessorTest {
         harness.engine().disconnected(N2);
         assertThat(harness.poll().sendNow())
                 .containsExactly(to(N2, new Message.Append(2, at(2, 1), 3, List.of(noop(3, 2)))));
+    }
+
+    @Test
+    void aPredecessorThatRestartsWithAShorterLogGetsTheRest() {
+        EngineHarness harness = successorOfN2();
+        harness.receive(N2, new Message.AppendRejected(2, 2, at(1, 1)));
+        assertThat(harness.poll().sendNow())
+                .containsExactly(to(N2, new Message.Append(2, at(1, 1), 3, List.of(entry(2, 1), noop(3, 2)))));
+    }
+
+    @Test
+    void aPredecessorThatNeedsCompactedEntriesGetsASnapshot() {
+        EngineHarness harness = successorOfN2();
+        SnapshotMeta meta = new SnapshotMeta(2, 1, EngineHarness.THREE);
+        harness.engine().snapshotTaken(meta, 2);
+        harness.receive(N2, new Message.AppendRejected(2, 2, at(1, 1)));
+        assertThat(harness.poll().sendNow()).containsExactly(to(N2, new Message.SnapshotOffer(2, meta)));
     }
 }
