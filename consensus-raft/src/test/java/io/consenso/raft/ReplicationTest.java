@@ -277,6 +277,39 @@ class ReplicationTest {
     }
 
     @Test
+    void lostAppendsDoNotOpenTheWindowOfAPeerThatAcknowledgesNothing() {
+        long size = command(2, "a").size();
+        assertThat(entriesTakenWithoutAcknowledgement(8, 1 << 20)).isEqualTo(8);
+        assertThat(entriesTakenWithoutAcknowledgement(1000, 8 * size)).isEqualTo(8);
+    }
+
+    /** Returns how many of 100 entries n2 receives while its disk hangs and every sixth append is lost. */
+    private static long entriesTakenWithoutAcknowledgement(int messagesMax, long bytesMax) {
+        EngineHarness harness = new EngineHarness();
+        harness.options = harness.options.toBuilder()
+                .inFlightMax(messagesMax, bytesMax)
+                .entriesBytesMax(command(2, "a").size())
+                .build();
+        harness.leadCommitted();
+        long last = 1;
+        int appends = 0;
+        for (int i = 0; i < 100; i++) {
+            for (Ready.Send<Message> send :
+                    harness.propose("a").pollAndPersist().sendNow()) {
+                if (send.to().equals(N2) && send.message() instanceof Message.Append append && ++appends % 6 != 0) {
+                    long previous = append.previous().index();
+                    if (previous > last) {
+                        harness.receive(N2, new Message.AppendRejected(1, previous, at(last, 1)));
+                    } else {
+                        last = Math.max(last, append.lastIndex());
+                    }
+                }
+            }
+        }
+        return last - 1;
+    }
+
+    @Test
     void heartbeatsCommitOnlyEntriesThatThePeerIsKnownToHave() {
         EngineHarness harness = new EngineHarness().leadCommitted();
         Ready<Message> ready = harness.passTime(T / 10).poll();

@@ -348,6 +348,13 @@ final class RaftMutants {
                         "",
                         "ReplicationTest#aPeerThatAlsoMissesTheRepeatedEntriesGetsOnlyAProbe"),
                 mutant(
+                        "rewind-empties-the-window",
+                        "Entries that a peer has received count against its window until it acknowledges them.",
+                        "PeerProgress",
+                        "keepInFlightTo(next - 1);",
+                        "inFlight.clear();",
+                        "ReplicationTest#lostAppendsDoNotOpenTheWindowOfAPeerThatAcknowledgesNothing"),
+                mutant(
                         "silent-predecessor-takes-over",
                         "A leader hands over only to a voter that has acknowledged entries of its term.",
                         "Replication",
