@@ -8,12 +8,16 @@ import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.MemoryBudget;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Limits the replies that wait for a lane of {@link Callbacks} while the state machine goes on. Refusing new requests limits
  * only their number, because the admitted ones may have replies of any size. So a reply that does not fit into the memory
- * budget is dropped, and its future fails. Thread-safe.
+ * budget is dropped, and its future fails.
+ *
+ * <p>Each answer of a view waits here for a moment, even if no callback is slow. So one reply for each query lane waits outside
+ * the budget, as it would while its callbacks ran on that lane. Thread-safe.
  */
 final class LateReplies {
     /** A reply up to this size is never dropped. It takes about as much memory as its future. */
@@ -27,6 +31,9 @@ final class LateReplies {
     private final int countMax;
     private final AtomicInteger count = new AtomicInteger();
 
+    /** How many more replies of any size may wait outside the budget. */
+    private final Semaphore outside;
+
     /** Never closed, because the replies may outlast their replica. */
     private final MemoryBudget.Account memory;
 
@@ -36,6 +43,7 @@ final class LateReplies {
     LateReplies(ReplicaContext context) {
         callbacks = context.callbacks();
         countMax = context.options().pendingCommandsMax();
+        outside = new Semaphore(context.options().parallelQueriesMax());
         memory = context.node().budget().open(MemoryBudget.Use.LOCAL_REQUESTS);
     }
 
@@ -43,24 +51,24 @@ final class LateReplies {
         CompletableFuture<?> future = completion.future();
         int bytes = completion.bytes();
         if (bytes <= SMALL_BYTES) {
-            add(future, 0, completion.action());
+            add(future, () -> {}, completion.action());
+        } else if (outside.tryAcquire()) {
+            add(future, outside::release, completion.action());
         } else if (memory.tryAcquire(bytes)) {
-            add(future, bytes, completion.action());
+            add(future, () -> memory.release(bytes), completion.action());
         } else {
             ConsensusException failure = completion.isCommand()
                     ? new ConsensusException.OutcomeUnknown("applied, but its reply was dropped: " + NO_ROOM)
                     : new ConsensusException.Overloaded(NO_ROOM);
-            add(future, 0, () -> future.completeExceptionally(failure));
+            add(future, () -> {}, () -> future.completeExceptionally(failure));
         }
     }
 
-    private void add(CompletableFuture<?> future, int heldBytes, Runnable action) {
+    private void add(CompletableFuture<?> future, Runnable release, Runnable action) {
         count.incrementAndGet();
         callbacks.complete(future, () -> {
             count.decrementAndGet();
-            if (heldBytes > 0) {
-                memory.release(heldBytes);
-            }
+            release.run();
             action.run();
         });
     }
