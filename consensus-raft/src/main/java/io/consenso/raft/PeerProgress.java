@@ -219,23 +219,8 @@ final class PeerProgress {
         staleBelow = next - 1;
         next = Math.max(match + 1, index);
         rewoundTo = next;
-        keepInFlightTo(next - 1);
-    }
-
-    /**
-     * Removes only the appends after {@code index} from the window. The peer has the others, but they may still wait for
-     * its disk. They count until it acknowledges {@code index}.
-     */
-    private void keepInFlightTo(long index) {
-        int count = inFlight.count();
-        long bytes = inFlight.bytes();
-        inFlight.releaseTo(index);
-        int keptCount = count - inFlight.count();
-        long keptBytes = bytes - inFlight.bytes();
-        inFlight.clear();
-        for (int i = 0; i < keptCount; i++) {
-            inFlight.add(index, i == 0 ? keptBytes : 0);
-        }
+        // The peer has the earlier appends, but they may still wait for its disk.
+        inFlight.removeAfter(next - 1);
     }
 
     /** Sends probes from {@code index} on, or from the first unacknowledged index if that is higher. */

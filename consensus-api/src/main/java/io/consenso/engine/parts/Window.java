@@ -52,6 +52,18 @@ public final class Window {
         }
     }
 
+    /** Removes all items above this index. */
+    public void removeAfter(long index) {
+        while (count > 0) {
+            int last = (head + count - 1) & (indexes.length - 1);
+            if (indexes[last] <= index) {
+                return;
+            }
+            bytes -= sizes[last];
+            count--;
+        }
+    }
+
     /** Removes all items. */
     public void clear() {
         head = 0;

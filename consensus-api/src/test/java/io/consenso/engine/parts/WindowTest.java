@@ -35,6 +35,20 @@ class WindowTest {
     }
 
     @Test
+    void removesItemsAboveTheIndexAcrossTheEndOfTheRing() {
+        for (int i = 1; i <= 20; i++) {
+            window.add(i, i);
+            window.releaseTo(i - 8);
+        }
+        window.removeAfter(14);
+        assertThat(window.count()).isEqualTo(2);
+        assertThat(window.bytes()).isEqualTo(13 + 14);
+        window.removeAfter(0);
+        assertThat(window.count()).isZero();
+        assertThat(window.bytes()).isZero();
+    }
+
+    @Test
     void growingKeepsTheOrderForAnyHead() {
         for (int head = 0; head < 16; head++) {
             Window turned = new Window();

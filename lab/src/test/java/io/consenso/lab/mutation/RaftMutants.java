@@ -351,7 +351,7 @@ final class RaftMutants {
                         "rewind-empties-the-window",
                         "Entries that a peer has received count against its window until it acknowledges them.",
                         "PeerProgress",
-                        "keepInFlightTo(next - 1);",
+                        "inFlight.removeAfter(next - 1);",
                         "inFlight.clear();",
                         "ReplicationTest#lostAppendsDoNotOpenTheWindowOfAPeerThatAcknowledgesNothing"),
                 mutant(
