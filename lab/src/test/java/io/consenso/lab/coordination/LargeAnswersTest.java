@@ -65,14 +65,14 @@ class LargeAnswersTest {
     }
 
     @Test
-    void eachLaneForQueriesPassesAnAnswer() {
+    void aBurstOfAnswersPasses() {
         for (int round = 0; round < 2; round++) {
             CompletableFuture<Void> answered = process.call(() -> {
                 List<CompletableFuture<Bytes>> answers =
-                        Stream.generate(this::query).limit(LANES).toList();
+                        Stream.generate(this::query).limit(25 * LANES).toList();
                 return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
             });
-            simulation.run(Duration.ofMillis(10));
+            simulation.run(Duration.ofMillis(50));
             assertThat(answered).isCompleted();
         }
     }

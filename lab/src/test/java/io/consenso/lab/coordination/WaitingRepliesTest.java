@@ -51,8 +51,7 @@ class WaitingRepliesTest {
 
     private enum Request {
         COMMAND,
-        QUERY,
-        QUERY_ON_VIEW
+        QUERY
     }
 
     private class Mixed extends ForwardingState {
@@ -72,9 +71,15 @@ class WaitingRepliesTest {
     }
 
     private final class Viewable extends Mixed implements ViewableState {
+        int computed;
+        int waitingMax;
+
         @Override
         public StateView view(long index) {
-            return query -> LARGE;
+            return query -> {
+                waitingMax = Math.max(waitingMax, ++computed - answers);
+                return LARGE;
+            };
         }
     }
 
@@ -86,7 +91,7 @@ class WaitingRepliesTest {
     @ParameterizedTest
     @EnumSource
     void aReplicaKeepsNoMoreThanItsBudget(Request request) {
-        start(request == Request.QUERY_ON_VIEW ? new Viewable() : new Mixed(), BUDGET_BYTES);
+        start(new Mixed(), BUDGET_BYTES);
         boolean isCommand = request == Request.COMMAND;
         Supplier<CompletableFuture<?>> call =
                 () -> isCommand ? replica.propose(OWN) : replica.query(OWN, ReadMode.LOCAL);
@@ -98,6 +103,41 @@ class WaitingRepliesTest {
                             isCommand ? ConsensusException.OutcomeUnknown.class : ConsensusException.Overloaded.class)
                     .allMatch(failure -> failure.getMessage().contains("slow callbacks"));
         }
+    }
+
+    @Test
+    void viewsWaitForRoom() {
+        Viewable state = new Viewable();
+        start(state, BUDGET_BYTES);
+        submitBehindSlowCallback(100, () -> replica.query(OWN, ReadMode.LOCAL));
+        assertThat(failures).isEmpty();
+        assertThat((long) state.waitingMax * LARGE.length()).isBetween(BUDGET_BYTES / 8, BUDGET_BYTES / 2);
+    }
+
+    @Test
+    void viewsDoNotWaitWhileAllCallbacksBlock() {
+        Viewable state = new Viewable();
+        start(state, BUDGET_BYTES);
+        int count = 1_000;
+        process.run(() -> replica.batch(() -> {
+            for (int i = 0; i < count; i++) {
+                var unused = replica.query(OWN, ReadMode.LOCAL).whenComplete((reply, failure) -> {
+                    if (failure == null) {
+                        answers++;
+                        process.takes(Duration.ofSeconds(3));
+                    } else {
+                        failures.add(failure);
+                    }
+                });
+            }
+        }));
+        simulation.run(Duration.ofSeconds(2));
+        assertThat(state.computed).isEqualTo(count);
+        int begun = answers;
+        simulation.run(Duration.ofSeconds(6));
+        assertThat(answers + failures.size()).isEqualTo(count);
+        assertThat((long) (answers - begun) * LARGE.length()).isLessThan(BUDGET_BYTES / 2);
+        assertThat(failures).isNotEmpty().hasOnlyElementsOfType(ConsensusException.Overloaded.class);
     }
 
     @Test

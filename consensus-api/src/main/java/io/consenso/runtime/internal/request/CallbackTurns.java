@@ -81,9 +81,9 @@ public final class CallbackTurns {
         add(new Completion(future, false, bytes, action));
     }
 
-    /** Runs such an action without a turn, for a query that has run beside the state machine. Any thread. */
+    /** Runs such an action without a turn, for a query that has run beside the state machine. Query lanes. */
     public void passAnswer(CompletableFuture<?> future, int bytes, Runnable action) {
-        late.add(new Completion(future, false, bytes, action));
+        late.addOrWait(new Completion(future, false, bytes, action), ROUND_NANOS);
     }
 
     private void add(Completion completion) {

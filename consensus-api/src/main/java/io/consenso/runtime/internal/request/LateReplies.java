@@ -6,6 +6,7 @@ import io.consenso.ConsensusException;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -16,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * only their number, because the admitted ones may have replies of any size. So a reply that does not fit into the memory
  * budget is dropped, and its future fails.
  *
- * <p>Each answer of a view waits here for a moment, even if no callback is slow. So one reply for each query lane waits outside
- * the budget, as it would while its callbacks ran on that lane. Thread-safe.
+ * <p>Each answer of a view waits here for a moment, even if no callback is slow. So each query lane may have one answer outside
+ * the budget, and waits for it. Then only slow callbacks cause a drop, and a burst does not. Thread-safe.
  */
 final class LateReplies {
     /** A reply up to this size is never dropped. It takes about as much memory as its future. */
@@ -27,11 +28,12 @@ final class LateReplies {
             "the replies that wait for slow callbacks have used up the memory budget of the"
                     + " node; move their work to an executor of your own, or raise NodeOptions.memoryBytesMax";
 
+    private final Host host;
     private final Callbacks callbacks;
     private final int countMax;
     private final AtomicInteger count = new AtomicInteger();
 
-    /** How many more replies of any size may wait outside the budget. */
+    /** How many more answers of views may wait outside the budget. */
     private final Semaphore outside;
 
     /** Never closed, because the replies may outlast their replica. */
@@ -41,6 +43,7 @@ final class LateReplies {
     record Completion(CompletableFuture<?> future, boolean isCommand, int bytes, Runnable action) {}
 
     LateReplies(ReplicaContext context) {
+        host = context.host();
         callbacks = context.callbacks();
         countMax = context.options().pendingCommandsMax();
         outside = new Semaphore(context.options().parallelQueriesMax());
@@ -48,20 +51,47 @@ final class LateReplies {
     }
 
     void add(Completion completion) {
-        CompletableFuture<?> future = completion.future();
+        if (!tryAdd(completion)) {
+            drop(completion);
+        }
+    }
+
+    /** Adds the answer of a view. If there is no room, waits at most so long until the callbacks have caught up with it. */
+    void addOrWait(Completion completion, long timeoutNanos) {
+        if (tryAdd(completion)) {
+            return;
+        }
+        if (!outside.tryAcquire()) {
+            drop(completion);
+            return;
+        }
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        Runnable release = () -> {
+            outside.release();
+            begun.complete(true);
+        };
+        add(completion.future(), release, completion.action());
+        host.awaitUninterruptibly(begun, timeoutNanos);
+    }
+
+    private boolean tryAdd(Completion completion) {
         int bytes = completion.bytes();
         if (bytes <= SMALL_BYTES) {
-            add(future, () -> {}, completion.action());
-        } else if (outside.tryAcquire()) {
-            add(future, outside::release, completion.action());
+            add(completion.future(), () -> {}, completion.action());
         } else if (memory.tryAcquire(bytes)) {
-            add(future, () -> memory.release(bytes), completion.action());
+            add(completion.future(), () -> memory.release(bytes), completion.action());
         } else {
-            ConsensusException failure = completion.isCommand()
-                    ? new ConsensusException.OutcomeUnknown("applied, but its reply was dropped: " + NO_ROOM)
-                    : new ConsensusException.Overloaded(NO_ROOM);
-            add(future, () -> {}, () -> future.completeExceptionally(failure));
+            return false;
         }
+        return true;
+    }
+
+    private void drop(Completion completion) {
+        CompletableFuture<?> future = completion.future();
+        ConsensusException failure = completion.isCommand()
+                ? new ConsensusException.OutcomeUnknown("applied, but its reply was dropped: " + NO_ROOM)
+                : new ConsensusException.Overloaded(NO_ROOM);
+        add(future, () -> {}, () -> future.completeExceptionally(failure));
     }
 
     private void add(CompletableFuture<?> future, Runnable release, Runnable action) {
