@@ -16,9 +16,10 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
     private final ServerCall<Q, R> call;
     private Runnable whenGone = () -> {};
     private boolean hasHeaders;
+    private boolean isEnded;
 
     /** The event loop sets it without the lock, which another thread holds while it encodes a large response. */
-    private volatile boolean isEnded;
+    private volatile boolean isGone;
 
     Call(ServerCall<Q, R> call) {
         this.call = call;
@@ -41,7 +42,7 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
 
     /** Sends a response, unless the call has ended. */
     final synchronized void respond(R response) {
-        if (isEnded) {
+        if (isEnded || isGone) {
             return;
         }
         if (!hasHeaders) {
@@ -51,7 +52,7 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
         call.sendMessage(response);
     }
 
-    /** Ends the call, unless it has ended. */
+    /** Ends the call once, also if the client is gone: only that frees a unary response that gRPC has queued. */
     final synchronized void end(Status status) {
         if (!isEnded) {
             isEnded = true;
@@ -77,7 +78,7 @@ abstract class Call<Q, R> extends ServerCall.Listener<Q> {
 
     @Override
     public final void onComplete() {
-        isEnded = true;
+        isGone = true;
         release();
         whenGone.run();
     }

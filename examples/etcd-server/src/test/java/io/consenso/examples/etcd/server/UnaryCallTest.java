@@ -44,6 +44,18 @@ class UnaryCallTest {
         assertThat(left).hasValue(BUDGET);
     }
 
+    /** Until then, gRPC keeps the response in the queue of the connection, where no limit counts it. */
+    @Test
+    void aCallIsClosedAlthoughItsClientLeavesDuringTheResponse() {
+        Wire wire = new Wire();
+        Call<RangeRequest, RangeResponse> call = call(wire, write(10));
+        wire.whileEncoding = call::onCancel;
+
+        call.onMessage(REQUEST);
+
+        assertThat(wire.status).isEqualTo(Status.OK);
+    }
+
     @Test
     void unreadResponsesLeaveRoomForSmallerOnes() {
         for (int i = 0; i < 20; i++) {
