@@ -266,7 +266,7 @@ class ReplicationTest {
         EngineHarness harness = new EngineHarness();
         harness.options = harness.options.toBuilder()
                 .inFlightMax(2, 1 << 20)
-                .entriesBytesMax(2 * command(2, "a").size())
+                .entriesBytesMax(2L * command(2, "a").size())
                 .build();
         harness.leadCommitted().propose("a", "b", "c", "d").pollAndPersist();
         assertThat(rejectAfterEntryOne(harness, 3)).hasSize(2);

@@ -76,7 +76,7 @@ final class MissingCopies {
 
     private boolean isCurrent(Row row) {
         return survey.leader(row)
-                .map(survey.of(row.getPartition())::get)
+                .map(leader -> survey.of(row.getPartition()).get(leader))
                 .filter(leader -> leader.hasMembers() && leader.getMembers().getIndex() == row.getMembersIndex())
                 .isPresent();
     }
