@@ -26,6 +26,7 @@ final class MissingCopies {
     private final Survey survey;
     private final Optional<Plan> plan;
     private final List<String> newDisks;
+    private final int agreedCopies;
     private final Map<String, String> reasons = new HashMap<>();
 
     MissingCopies(Round round, Optional<Plan> plan) {
@@ -36,6 +37,9 @@ final class MissingCopies {
                 .filter(node -> !node.getValue().state().getFilled())
                 .map(Map.Entry::getKey)
                 .toList();
+        agreedCopies = survey.nodes().values().stream()
+                .mapToInt(node -> node.state().getCopies())
+                .reduce(round.settings().copies(), Math::min);
         boolean hasHeardAll = round.hasHeardAll();
         for (int partition = Names.DIRECTORY; partition < round.settings().count(); partition++) {
             Row row = round.table().row(partition);
@@ -81,10 +85,15 @@ final class MissingCopies {
                 .isPresent();
     }
 
+    /** Returns how many copies the group can get. It does not grow for a node that has never come, or while nodes disagree. */
     private int copies(Row row) {
-        return row.getPartition() == Names.DIRECTORY
-                ? Math.min(DIRECTORY_COPIES, round.list().members().size())
-                : round.settings().copies();
+        if (row.getPartition() != Names.DIRECTORY) {
+            return agreedCopies;
+        }
+        return Math.min(
+                DIRECTORY_COPIES,
+                plan.map(known -> known.directory().size())
+                        .orElse(round.list().members().size()));
     }
 
     /** The node with the backup of a partition is ready while that spreads, so that clients can reach it. */

@@ -60,7 +60,7 @@ final class DirectoryLink {
     private final Set<PeerId> unwanted = new TreeSet<>();
 
     private Optional<Leading> leading = Optional.empty();
-    private Optional<PeerId> leader = Optional.empty();
+    private volatile Optional<PeerId> leader = Optional.empty();
     private Optional<PeerId> foreignLeader = Optional.empty();
     private Reply last = Reply.getDefaultInstance();
     private CompletableFuture<Bytes> waking = CompletableFuture.completedFuture(Bytes.EMPTY);
@@ -112,6 +112,7 @@ final class DirectoryLink {
         return refusal;
     }
 
+    /** Returns the leader of the directory, while it answers. Any thread. */
     Optional<PeerId> leader() {
         return leader;
     }

@@ -88,9 +88,14 @@ record NodeHealth(
         return new Health(
                 true,
                 problem(problems)
-                        .or(agent::missingCopy)
+                        .or(this::missingCopy)
                         .map(problem ->
                                 problem + advice().map(text -> "; " + text).orElse("")));
+    }
+
+    /** Rule 5: only a new disk needs the directory to become ready. */
+    private Optional<String> missingCopy() {
+        return store.record().getFilled() && link.leader().isEmpty() ? Optional.empty() : agent.missingCopy();
     }
 
     /** A copy that only moves here is not needed yet. */

@@ -41,7 +41,6 @@ final class Orders {
         this.store = store;
         this.replicas = replicas;
         this.inventory = inventory;
-        // Rule 5: only a new disk needs the directory to become ready.
         missingCopy = store.record().getFilled()
                 ? Optional.empty()
                 : Optional.of("has a new disk, and waits until the directory has checked its copies");

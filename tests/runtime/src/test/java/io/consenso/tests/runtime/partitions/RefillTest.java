@@ -335,4 +335,56 @@ class RefillTest extends PartitionedTest {
         assertReadyOnlyWith(3, 1, 3_000);
         assertThat(problemOf(1)).isEmpty();
     }
+
+    /** The rollout that gives the other nodes the new number waits for this one. */
+    @Test
+    void onlySomeNodesWantMoreCopies() {
+        prepare(2);
+        cluster.found(1, 2, 3, 4, 5);
+        cluster.settings = (number, builder) -> builder.copies(5);
+        for (int node : List.of(5, 4, 3, 2)) {
+            cluster.crash(node);
+            cluster.boot(node);
+            cluster.awaitReady(node);
+        }
+        // The placement has the number of the directory's leader.
+        cluster.simulation.network().partition(List.of(n(1)));
+        cluster.run(5_000);
+        cluster.simulation.network().heal();
+        cluster.awaitPlacement(placement -> placement.copies() == 5);
+        cluster.want(1, 2, 3, 4, 5, 6);
+        cluster.boot(6);
+        cluster.awaitReady(6);
+    }
+
+    @Test
+    void aNodeThatJoinsDoesNotWaitForOneThatNeverComes() {
+        prepare(2);
+        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.found(1);
+        cluster.want(1, 2, 3);
+        cluster.run(1_000);
+        cluster.boot(2);
+        cluster.awaitPlacement(placement -> holders(placement).contains(List.of(n(2))));
+        cluster.awaitReady(2);
+    }
+
+    @Test
+    void nodesWithTheirDataAreReadyIfARestoredDirectoryFailsBeforeItSpreads() {
+        foundThreeZones();
+        restoreDirectory(cluster.backup(-1));
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        group.equals(cluster.group(-1)) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
+        cluster.boot(1, 2, 3);
+        awaitAdvice(1, "makes no progress");
+        cluster.crash(2);
+        cluster.boot(2);
+        cluster.until(() -> cluster.running().contains(2) && problemOf(2).contains("has all its copies"));
+        cluster.crash(1);
+        cluster.awaitReady(2);
+        cluster.awaitReady(3);
+        addToAll(cluster.member(2), 2);
+    }
 }
