@@ -37,6 +37,13 @@ final class ConsumerMutants {
                                 "isNew")
                         .foundBy("NamedConsumerTest#aNewConsumerDoesNotPassEventsThatFollowItsCreation"),
                 mutant(
+                                "consumer-handles-before-it-has-begun",
+                                "A new consumer stores where it begins before it handles an event.",
+                                "ConsumerRunner",
+                                "turn.hasBegun(events.index()) && ",
+                                "")
+                        .foundBy("NamedConsumerTest#aConsumerThatHasHandledAnEventIsNotNewForTheNextLeader"),
+                mutant(
                                 "consumer-without-a-window",
                                 "A runner stays close to the stored position.",
                                 "ConsumerTurn",

@@ -136,7 +136,7 @@ final class ConsumerRunner {
                         Bytes.wrap(events.value().toArray()), events.after().in(origin()));
             }
             FeedEvent<Bytes> event = unhandled;
-            return event == null ? turnPage() : deliver(event);
+            return event == null ? turnPage() : turn.hasBegun(events.index()) && deliver(event);
         }
 
         /** Returns the history that has emitted the current event, so that a restore does not change its position. */

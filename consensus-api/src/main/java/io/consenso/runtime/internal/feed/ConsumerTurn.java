@@ -72,6 +72,26 @@ final class ConsumerTurn {
         return stage == Stage.RUNNING && unstored.size() < UNSTORED_MAX;
     }
 
+    /**
+     * Returns whether the group has stored where the consumer begins, and proposes that otherwise. Until then it must handle no
+     * event: the next runner would take it for new, and begin behind a gap without reporting it.
+     *
+     * @param index the entry of the next event
+     */
+    boolean hasBegun(long index) {
+        ConsumerPositions.Stored stored = consumers.positions().get(name);
+        Place entry = new Place(index, 0);
+        if (stored == null) {
+            return false;
+        } else if (ConsumerPositions.FIRST.isBefore(stored.handled()) || entry.equals(ConsumerPositions.FIRST)) {
+            return true;
+        } else if (unstored.isEmpty()) {
+            handled(entry);
+        }
+        consumers.pending().flush();
+        return false;
+    }
+
     /** Stores that the events before this place are handled. */
     void handled(Place place) {
         unstored.add(place);

@@ -27,6 +27,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NamedConsumerTest extends NotesTest {
     private static final String NAME = "outbox";
@@ -294,6 +296,28 @@ class NamedConsumerTest extends NotesTest {
         consumeEverywhere();
         assertThat(handled).isEmpty();
         assertThat(advice(leader)).contains("outbox has lost events");
+    }
+
+    /** With few events, the feed is still complete when the consumer begins. */
+    @ParameterizedTest
+    @ValueSource(ints = {250, 400})
+    void aConsumerThatHasHandledAnEventIsNotNewForTheNextLeader(int older) {
+        options.feedBytesMax(2_048);
+        PeerId leader = start(3, 1);
+        note(leader, 0, older);
+        before = (peer, text) -> {
+            simulation.network().isolate(leader);
+            if (peer.equals(leader) && !handled.isEmpty()) {
+                throw new IllegalStateException("the webhook is down");
+            }
+        };
+        consume(leader, NAME, new Handler(leader));
+        runUntil(() -> !handled.isEmpty());
+        note(others(leader).get(0), older, older + 150);
+        others(leader).forEach(peer -> consume(peer, NAME, new Handler(peer)));
+        run(1_000);
+        assertThat(texts()).hasSize(1);
+        assertThat(others(leader)).anyMatch(peer -> advice(peer).contains("outbox has lost events"));
     }
 
     @Test
