@@ -57,6 +57,7 @@ final class Guarantees {
     private final List<List<Long>> watched = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
     private long lastGeneration;
+    private int unknownParties;
     private Phase phase = Phase.FAULTY;
     private long phaseBeganNanos;
     private long added;
@@ -188,6 +189,17 @@ final class Guarantees {
         turns.merge("barrier", 1L, Long::sum);
     }
 
+    /** Records the failure of a party whose queue is full. Its withdrawal may be refused, so that another party passes. */
+    void failedWhileFlooded(Throwable failure) {
+        if (cause(failure) instanceof ConsensusException.OutcomeUnknown) {
+            unknownParties++;
+        }
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure != null && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
     void adding() {
         perhapsAdded++;
     }
@@ -196,8 +208,7 @@ final class Guarantees {
         if (failure == null) {
             added++;
         }
-        Throwable cause = failure != null && failure.getCause() != null ? failure.getCause() : failure;
-        if (!(cause instanceof ConsensusException refused) || !refused.mayBeApplied()) {
+        if (!(cause(failure) instanceof ConsensusException refused) || !refused.mayBeApplied()) {
             perhapsAdded--;
         }
     }
@@ -306,9 +317,17 @@ final class Guarantees {
                 .isEmpty();
     }
 
-    /** Checks that all parties of each generation passed the barrier and were told so. */
+    /** Checks that all parties of each generation passed the barrier and were told so, or that they may have. */
     void requireWholeGenerations() {
-        assertThat(passed.values()).as("parties that passed a barrier together").containsOnly(PARTIES);
+        assertThat(passed.values())
+                .as("parties that passed a barrier together")
+                .isNotEmpty()
+                .allMatch(parties -> parties <= PARTIES);
+        assertThat(passed.values().stream()
+                        .mapToInt(parties -> PARTIES - parties)
+                        .sum())
+                .as("parties that were not told that they passed, of the generations %s", passed)
+                .isLessThanOrEqualTo(unknownParties);
     }
 
     void requireSum(long value) {

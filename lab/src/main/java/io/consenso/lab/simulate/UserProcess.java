@@ -261,6 +261,8 @@ final class UserProcess {
         CompletableFuture<Void> unused = party.handle((generation, failure) -> {
             if (failure == null) {
                 guarantees.passed(generation);
+            } else if (isFlooded) {
+                guarantees.failedWhileFlooded(failure);
             }
             pause();
             return null;
