@@ -27,8 +27,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class NamedConsumerTest extends NotesTest {
     private static final String NAME = "outbox";
@@ -298,10 +296,18 @@ class NamedConsumerTest extends NotesTest {
         assertThat(advice(leader)).contains("outbox has lost events");
     }
 
-    /** With few events, the feed is still complete when the consumer begins. */
-    @ParameterizedTest
-    @ValueSource(ints = {250, 400})
-    void aConsumerThatHasHandledAnEventIsNotNewForTheNextLeader(int older) {
+    @Test
+    void aConsumerThatHasHandledAnEventIsNotNewForTheNextLeader() {
+        assertTheNextLeaderReportsTheGap(250);
+    }
+
+    @Test
+    void norIsOneThatHasBegunBehindLostEvents() {
+        assertTheNextLeaderReportsTheGap(400);
+    }
+
+    /** The feed keeps about 280 events. */
+    private void assertTheNextLeaderReportsTheGap(int older) {
         options.feedBytesMax(2_048);
         PeerId leader = start(3, 1);
         note(leader, 0, older);
