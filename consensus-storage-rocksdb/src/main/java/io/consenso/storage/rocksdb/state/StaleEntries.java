@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>sweep</em> walks through the index between log entries, faster than commands add to it. And a long run of stale
  * entries that a scan has passed is deleted as a range, so that the next scan does not pay for it again.
  *
- * <p>An entry is stale if its row is missing or was put again with another entry. A build may be unable to decode that row,
- * and would then fail only on replicas that still have the entry. So a <em>note</em> records the entry of each row that is
- * written into the deleted keys during a sweep, and no code of the application decides what is stale.
+ * <p>An entry is stale if its row is missing, or if the row was put again and now has another entry. This check must not
+ * decode the row: a faulty codec would throw only on the replicas that still have the entry. So during a sweep, each write
+ * into the deleted keys also stores a <em>note</em> with the current entry of its row.
  *
  * <p>One thread uses it, but any thread may {@link #report}.
  */

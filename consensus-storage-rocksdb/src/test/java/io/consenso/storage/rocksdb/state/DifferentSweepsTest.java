@@ -39,7 +39,7 @@ class DifferentSweepsTest {
     private final TableIndex<Long, Long, Long> rest =
             ROWS.index("rest", long.class, value -> readable(value) % 3).onlyIf(value -> value % 7 != 0);
 
-    /** Whether the running command stands for a build that fails for some rows. */
+    /** While this is set, the index functions throw for some rows, as those of a faulty build would. */
     private boolean isFaulty;
 
     /** The replies, rejections and digested writes of the running command. */
