@@ -11,7 +11,6 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.RecordStage;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,10 +41,13 @@ final class Founding {
     private final Map<PeerId, Greeting> questions = new TreeMap<>();
 
     /** The numbers of this replica's questions. A new storage of a peer gets a new one, so a lost one is not heard. */
-    private final Map<PeerId, Long> numbers = new HashMap<>();
+    private final Map<PeerId, Long> numbers = new TreeMap<>();
 
     private final Map<PeerId, Greeting> answers = new TreeMap<>();
     private final Set<PeerId> answeredLately = new TreeSet<>();
+
+    /** The storages that have answered. They are still known after the {@link #end}. */
+    private final Map<PeerId, Long> answeredBy = new TreeMap<>();
 
     Founding(ReplicaContext context, Founders founders, StoredState stored) {
         this.context = context;
@@ -64,6 +66,7 @@ final class Founding {
         if (before == null || before.storageId() != question.storageId()) {
             numbers.remove(question.from());
             answers.remove(question.from());
+            answeredBy.remove(question.from());
             return true;
         }
         return !before.record().equals(question.record()) || before.isOfMember() != question.isOfMember();
@@ -73,6 +76,7 @@ final class Founding {
         if (answer.number() == numberFor(answer.from())) {
             answers.put(answer.from(), answer);
             answeredLately.add(answer.from());
+            answeredBy.put(answer.from(), answer.storageId());
         }
     }
 
@@ -96,8 +100,15 @@ final class Founding {
 
     /** Returns whether another storage has answered under the name of the sender. */
     boolean isOutdated(Greeting greeting) {
-        Greeting answer = answers.get(greeting.from());
-        return answer != null && answer.storageId() != greeting.storageId();
+        return answeredBy.getOrDefault(greeting.from(), greeting.storageId()) != greeting.storageId();
+    }
+
+    /** Forgets the greetings, which a member does not need. They would be a quarter of an idle replica's memory. */
+    void end() {
+        questions.clear();
+        numbers.clear();
+        answers.clear();
+        answeredLately.clear();
     }
 
     /** Returns the founders that are bound to another record than this replica. Then neither can be agreed. */

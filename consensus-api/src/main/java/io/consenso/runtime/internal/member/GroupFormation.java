@@ -99,6 +99,9 @@ public final class GroupFormation {
             founding.questions().forEach(this::answer);
             invitations.introduceAgain();
         }
+        if (isMember()) {
+            founding.end();
+        }
     }
 
     private boolean namesSelf(FoundingRecord record) {
@@ -218,6 +221,7 @@ public final class GroupFormation {
         // What one member has noted is no reason to count oneself.
         enter(group, record.only(name -> record.isAgreed() || !name.equals(context.self())));
         founding.questions().forEach(this::answer);
+        founding.end();
     }
 
     /**
