@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param cachedBytes the size of the log entries that all groups keep in memory
  * @param awakeGroups the number of replicas that do not sleep
+ * @param waitingLeaders the number of leaders with slow clocks that wait for a commit
  * @param snapshotBandwidth the limit for the snapshots that all groups send, if there is one
  */
 public record NodeResources(
@@ -29,6 +30,7 @@ public record NodeResources(
         OptionMemory optionMemory,
         AtomicLong cachedBytes,
         AtomicInteger awakeGroups,
+        AtomicInteger waitingLeaders,
         Optional<SharedBandwidth> snapshotBandwidth) {
     public static NodeResources of(
             AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget) {
@@ -51,6 +53,7 @@ public record NodeResources(
                 new ClientMemory(budget),
                 new OptionMemory(budget),
                 new AtomicLong(),
+                new AtomicInteger(),
                 new AtomicInteger(),
                 snapshotBytesPerSecond.isPresent()
                         ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))

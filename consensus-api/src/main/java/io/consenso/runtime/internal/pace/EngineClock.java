@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.node.NodeResources;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,10 +37,14 @@ final class EngineClock {
     /** A lost entry must be sent again long before the deadlines of its commands. */
     private static final int SLOWDOWN_MAX_UNCOMMITTED = 3;
 
+    /** Replaces that limit if very many leaders wait. The node is then overloaded, and their heartbeats add to it. */
+    private static final int SLOWDOWN_MAX_OVERLOADED = 5;
+
     /** Frames of a failed peer may arrive shortly after the report that its connection has ended. */
     private static final long LATE_FRAMES_NANOS = Duration.ofMillis(250).toNanos();
 
     private final AtomicInteger awakeGroups;
+    private final AtomicInteger waitingLeaders;
     private final int groupsAtFullSpeed;
     private final long electionTimeoutNanos;
 
@@ -59,6 +64,9 @@ final class EngineClock {
     private boolean isRunning;
     private boolean isLeader;
     private int slowdown;
+
+    /** Whether this replica counts among the waiting leaders. */
+    private boolean isWaiting;
 
     /** Limits the slowdown while there is no leader. */
     private int leaderlessSlowdownMax;
@@ -82,11 +90,11 @@ final class EngineClock {
     /**
      * Creates a clock that stands still.
      *
-     * @param awakeGroups the number of running clocks of the node
      * @param groupsAtFullSpeed {@link Integer#MAX_VALUE} if the clock must not slow down
      */
-    EngineClock(AtomicInteger awakeGroups, int groupsAtFullSpeed, long electionTimeoutNanos, long nowNanos) {
-        this.awakeGroups = awakeGroups;
+    EngineClock(NodeResources node, int groupsAtFullSpeed, long electionTimeoutNanos, long nowNanos) {
+        awakeGroups = node.awakeGroups();
+        waitingLeaders = node.waitingLeaders();
         this.groupsAtFullSpeed = groupsAtFullSpeed;
         this.electionTimeoutNanos = electionTimeoutNanos;
         engineBase = nowNanos;
@@ -122,6 +130,14 @@ final class EngineClock {
             reported.clear();
             lookedUp = Optional.empty();
             awakeGroups.decrementAndGet();
+            setWaiting(false);
+        }
+    }
+
+    private void setWaiting(boolean waits) {
+        if (isWaiting != waits) {
+            isWaiting = waits;
+            waitingLeaders.addAndGet(waits ? 1 : -1);
         }
     }
 
@@ -192,10 +208,14 @@ final class EngineClock {
         } else if (time(nowNanos) >= Math.min(dueAt, leaderlessStepAt)) {
             limitLeaderlessSlowdown(leaderlessSlowdownMax + 1, nowNanos);
         }
+        setWaiting(isRunning
+                && progress.role() == Role.LEADER
+                && lastIndex > progress.commitIndex()
+                && ownSlowdown() > SLOWDOWN_MAX_UNCOMMITTED);
         if (progress.role() == Role.LEADER) {
             // At the speed of its election, a new leader would step down while other groups overload the node.
             int next = Math.max(nextSlowdown(ready, nowNanos), isLeader ? 0 : ownSlowdown() - ELECTION_SPEEDUP);
-            change(Math.min(next, leaderSlowdown(progress, lastIndex)), nowNanos);
+            change(Math.min(next, leaderSlowdown(progress)), nowNanos);
             if (hasPeerReturned && slowdown > 0 && ready.wakeAtNanos() != Long.MAX_VALUE) {
                 // Skips to the next heartbeat. To speed up and slow down again would cost a heartbeat per step.
                 engineBase = Math.max(engineBase, ready.wakeAtNanos());
@@ -236,15 +256,22 @@ final class EngineClock {
         return receivers >= ready.progress().membership().members().size() - 1;
     }
 
-    private int leaderSlowdown(Progress progress, long lastIndex) {
+    private int leaderSlowdown(Progress progress) {
         if (progress.successor().isPresent() || progress.membership().change().isPresent()) {
             return 0;
         }
-        return Math.min(ownSlowdown(), lastIndex > progress.commitIndex() ? SLOWDOWN_MAX_UNCOMMITTED : SLOWDOWN_MAX);
+        if (!isWaiting) {
+            return ownSlowdown();
+        }
+        return Math.min(Math.max(SLOWDOWN_MAX_UNCOMMITTED, slowdownFor(waitingLeaders.get())), SLOWDOWN_MAX_OVERLOADED);
     }
 
     private int ownSlowdown() {
-        int multiples = Math.max(0, awakeGroups.get() - 1) / groupsAtFullSpeed;
+        return slowdownFor(awakeGroups.get());
+    }
+
+    private int slowdownFor(int groups) {
+        int multiples = Math.max(0, groups - 1) / groupsAtFullSpeed;
         return Math.min(SLOWDOWN_MAX, Integer.SIZE - Integer.numberOfLeadingZeros(multiples));
     }
 

@@ -30,7 +30,7 @@ public final class Pacing {
         long sleepAfter = mayPause ? context.options().sleepAfter().toNanos() : Long.MAX_VALUE;
         long now = context.host().nanoTime();
         stops = new StopNotices(context.self(), frames, timeout);
-        clock = new EngineClock(context.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
+        clock = new EngineClock(context.node(), groupsAtFullSpeed, timeout, now);
         sleep = new Sleep(context.self(), frames, clock, sleepAfter, timeout, now);
     }
 

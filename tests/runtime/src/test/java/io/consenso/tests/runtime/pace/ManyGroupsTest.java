@@ -10,6 +10,7 @@ import io.consenso.Role;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -17,6 +18,7 @@ import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +71,30 @@ class ManyGroupsTest extends EngineTest {
         start(30, PEERS);
 
         assertThat(framesInTenSeconds()).isBetween(ofFew * 3 / 4, ofFew * 5 / 4);
+    }
+
+    @Test
+    @Tag("long")
+    void foundedGroupsKeepNoGreetingsInMemory() throws JMException {
+        long before = greetingsInHeap();
+
+        start(20, PEERS);
+
+        assertThat(greetingsInHeap()).isLessThan(before + 20);
+    }
+
+    private static long greetingsInHeap() throws JMException {
+        String histogram = (String) ManagementFactory.getPlatformMBeanServer()
+                .invoke(
+                        new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                        "gcClassHistogram",
+                        new Object[] {null},
+                        new String[] {String[].class.getName()});
+        return histogram
+                .lines()
+                .filter(line -> line.contains(" " + Greeting.class.getName()))
+                .mapToLong(line -> Long.parseLong(line.trim().split(" +", -1)[1]))
+                .sum();
     }
 
     @Test
@@ -210,6 +238,25 @@ class ManyGroupsTest extends EngineTest {
         dropFrames(Duration.ofMillis(20));
 
         assertCompletesSoon(reply);
+    }
+
+    /** Their heartbeats would keep overloaded followers from ever reaching the entries. */
+    @Test
+    void manyGroupsThatWaitForTheirFollowersSlowDown() {
+        options.groupsAtFullSpeed(1);
+        start(33, PEERS);
+        List.of(SECOND, THIRD).forEach(peer -> simulation.node(peer).pause(Duration.ofSeconds(8)));
+        List<CompletableFuture<Bytes>> replies = new ArrayList<>();
+        for (int group = 0; group < groups.size(); group++) {
+            replies.add(write(group, FIRST));
+        }
+        simulation.run(Duration.ofSeconds(1));
+        long before = simulation.network().sent();
+
+        simulation.run(Duration.ofSeconds(6));
+
+        assertThat(simulation.network().sent() - before).isLessThanOrEqualTo(8L * groups.size());
+        replies.forEach(this::assertCompletesSoon);
     }
 
     @Test
