@@ -399,14 +399,12 @@ public final class RocksStorage implements Storage {
 
         @Override
         public long snapshotBytes(String name) {
-            try {
-                return groups.find(name)
-                        .flatMap(group -> group.snapshots().latest())
-                        .map(SnapshotStore.Stored::length)
-                        .orElse(0L);
-            } catch (UncheckedIOException damaged) {
-                return 0;
-            }
+            return groups.find(name).map(Group::snapshotBytes).orElse(0L);
+        }
+
+        @Override
+        public long largestSnapshotBytes() {
+            return groups.all().stream().mapToLong(Group::snapshotBytes).max().orElse(0);
         }
 
         @Override

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.group;
 
+import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.internal.format.DamagedEntries;
 import io.consenso.storage.rocksdb.internal.snapshot.SnapshotDirectory;
 import io.consenso.storage.rocksdb.internal.table.RocksLog;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,5 +25,14 @@ public record Group(RocksLog log, SnapshotDirectory snapshots) {
                 .collect(Collectors.joining("; "));
         return Optional.of(new Storage.Damage(
                 cause, inSnapshot.isPresent(), inLog.map(DamagedEntries::last).orElse(0L)));
+    }
+
+    /** Returns the length of the newest snapshot, or 0 if there is none that can be read. */
+    public long snapshotBytes() {
+        try {
+            return snapshots.latest().map(SnapshotStore.Stored::length).orElse(0L);
+        } catch (UncheckedIOException damaged) {
+            return 0;
+        }
     }
 }

@@ -73,6 +73,8 @@ public final class Reclaimer implements Closeable {
         /** Returns the length of the group's newest snapshot, or 0. */
         long snapshotBytes(String group);
 
+        long largestSnapshotBytes();
+
         void askForSnapshot(String group);
 
         /** Begins a new file of the journal, unless a write is in progress. */
@@ -147,16 +149,12 @@ public final class Reclaimer implements Closeable {
         isLow |= !budget.measure();
         // In this order, no group that is counted as removed is among the logs.
         long removed = removedBytes.get();
-        List<RocksLog> logs = groups.logs();
-        long snapshotBytes = logs.stream()
-                .mapToLong(log -> groups.snapshotBytes(log.group()))
-                .max()
-                .orElse(0);
+        long snapshotBytes = groups.largestSnapshotBytes();
         boolean isShort = isLow || budget.isShort(pool.usedBytes() + database.bytes(), snapshotBytes);
         // The log grows while RocksDB compacts, and stopping a compaction takes time.
         boolean mayCompact = !isShort && !budget.isShort(pool.usedBytes() + 2 * database.bytes(), snapshotBytes);
         attempt(() -> database.allowCompactions(mayCompact));
-        if ((!mayCompact || removed >= GARBAGE_BYTES_MIN) && reclaim(logs, isShort, isLow)) {
+        if ((!mayCompact || removed >= GARBAGE_BYTES_MIN) && reclaim(groups.logs(), isShort, isLow)) {
             removedBytes.addAndGet(-removed);
         }
         if (!pool.hasSpare()) {
