@@ -27,14 +27,14 @@ final class ConsumerMutants {
                         "consumer-passes-a-loss",
                         "A consumer is told of events that are no longer kept.",
                         "ConsumerRunner",
-                        "isNew && !Place.after(stored.createdAt()).isBefore(oldest)",
+                        "stored.isNew() && !Place.after(stored.createdAt()).isBefore(oldest)",
                         "true"),
                 mutant(
                                 "new-consumer-passes-later-events",
                                 "A new consumer passes only lost events that are older than itself.",
                                 "ConsumerRunner",
-                                "isNew && !Place.after(stored.createdAt()).isBefore(oldest)",
-                                "isNew")
+                                "stored.isNew() && !Place.after(stored.createdAt()).isBefore(oldest)",
+                                "stored.isNew()")
                         .foundBy("NamedConsumerTest#aNewConsumerDoesNotPassEventsThatFollowItsCreation"),
                 mutant(
                                 "consumer-handles-before-it-has-begun",
@@ -61,8 +61,8 @@ final class ConsumerMutants {
                                 "position-goes-back",
                                 "The position of a consumer only advances.",
                                 "ConsumerPositions",
-                                "&& before.handled().isBefore(Place.ofStored(change.getHandled()))",
-                                "")
+                                "before.handled().isBefore(Place.ofStored(change.getHandled()))",
+                                "true")
                         .foundBy("ConsumerPositionsTest#aLatePositionOrClaimDoesNotGoBack"),
                 mutant(
                                 "consumers-not-in-snapshots",

@@ -32,7 +32,12 @@ public final class ConsumerPositions {
     private boolean isAnyIdle;
 
     /** See {@link StoredConsumer}. */
-    record Stored(long runner, Place handled, long createdAt, long waitingFrom) {}
+    record Stored(long runner, Place handled, long createdAt, long waitingFrom) {
+        /** Returns whether no runner has stored a position yet. */
+        boolean isNew() {
+            return createdAt != 0;
+        }
+    }
 
     @Nullable
     Stored get(String name) {
@@ -97,8 +102,8 @@ public final class ConsumerPositions {
         } else if (change.getClaim()) {
             next.put(name, new Stored(change.getRunner(), before.handled(), before.createdAt(), before.waitingFrom()));
         } else if (change.getRunner() == before.runner()
-                && before.handled().isBefore(Place.ofStored(change.getHandled()))) {
-            next.put(name, at(Place.ofStored(change.getHandled()), before.runner(), before.createdAt()));
+                && (before.isNew() || before.handled().isBefore(Place.ofStored(change.getHandled())))) {
+            next.put(name, at(Place.ofStored(change.getHandled()), before.runner(), 0));
         }
         table = next;
     }

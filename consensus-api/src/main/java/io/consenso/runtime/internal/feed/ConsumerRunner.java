@@ -120,7 +120,6 @@ final class ConsumerRunner {
         private @Nullable CompletableFuture<FeedPage> reading;
         private @Nullable FeedEvent<Bytes> unhandled;
         private boolean isPausing;
-        private boolean hasEvents;
 
         Delivery(ConsumerTurn turn) {
             this.turn = turn;
@@ -177,7 +176,6 @@ final class ConsumerRunner {
                 FeedPage page = read.join();
                 events = new EventReader(page.events());
                 nextPage = page.next();
-                hasEvents |= events.hasNext();
                 succeeded();
                 return true;
             } catch (CompletionException e) {
@@ -196,8 +194,7 @@ final class ConsumerRunner {
 
         private boolean lost(EventsLostException loss, ConsumerPositions.Stored stored) {
             Place oldest = Place.of(loss.oldest());
-            boolean isNew = !hasEvents && stored.handled().equals(ConsumerPositions.FIRST);
-            if (isNew && !Place.after(stored.createdAt()).isBefore(oldest)) {
+            if (stored.isNew() && !Place.after(stored.createdAt()).isBefore(oldest)) {
                 LOG.warn(
                         "{}: the new consumer {} begins at {}; older events are not kept",
                         context.name(),

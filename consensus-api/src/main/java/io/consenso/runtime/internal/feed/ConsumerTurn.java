@@ -24,6 +24,7 @@ final class ConsumerTurn {
     private final ArrayDeque<Place> unstored = new ArrayDeque<>();
     private final Backoff repeat = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
     private Stage stage = Stage.NEW;
+    private boolean isNew;
     private long handledCount;
     private boolean isRepeatArmed;
 
@@ -50,7 +51,8 @@ final class ConsumerTurn {
             stage = Stage.OVER;
         } else if (stored != null && stored.runner() == runner) {
             stage = Stage.RUNNING;
-            while (!unstored.isEmpty() && !stored.handled().isBefore(unstored.element())) {
+            isNew = stored.isNew();
+            while (!isNew && !unstored.isEmpty() && !stored.handled().isBefore(unstored.element())) {
                 unstored.remove();
             }
         } else if (stage == Stage.RUNNING) {
@@ -79,14 +81,10 @@ final class ConsumerTurn {
      * @param index the entry of the next event
      */
     boolean hasBegun(long index) {
-        ConsumerPositions.Stored stored = consumers.positions().get(name);
-        Place entry = new Place(index, 0);
-        if (stored == null) {
-            return false;
-        } else if (ConsumerPositions.FIRST.isBefore(stored.handled()) || entry.equals(ConsumerPositions.FIRST)) {
+        if (!isNew) {
             return true;
         } else if (unstored.isEmpty()) {
-            handled(entry);
+            handled(new Place(index, 0));
         }
         consumers.pending().flush();
         return false;
