@@ -58,8 +58,8 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
 
     private static <K, V> @Nullable Found<K, V> find(
             Indexes.Rows stored, TableIndex<?, K, V> index, byte[] entry, byte[] key) {
-        byte[] value = stored.get(index.table().name(), key);
-        if (value == null || StaleEntries.isOfFormerRow(stored, index, entry, key)) {
+        byte[] value = StaleEntries.valueOf(stored, stored.mayHaveStaleEntries(), index, entry, key);
+        if (value == null) {
             return null;
         }
         Map.Entry<K, V> row = index.table().decode(Map.entry(key, value));

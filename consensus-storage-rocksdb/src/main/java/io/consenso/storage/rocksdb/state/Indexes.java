@@ -26,10 +26,13 @@ final class Indexes {
     private final Set<TableIndex<?, ?, ?>> incomplete;
     private final StaleEntries stale;
 
-    /** The stored rows that a command or a view sees. */
-    interface Rows {
+    /** Reads single stored rows. */
+    interface Lookup {
         byte @Nullable [] get(String family, byte[] key);
+    }
 
+    /** The stored rows that a command or a view sees. */
+    interface Rows extends Lookup {
         Stream<Map.Entry<byte[], byte[]>> rows(String family, KeyRange range);
 
         /** See {@link StaleEntries#mayExist}. */

@@ -90,16 +90,13 @@ final class StaleEntries {
     }
 
     /** Returns keys of the table outside of which no entry is stale. */
-    static KeyRange deletedKeys(Indexes.Rows stored, TableIndex<?, ?, ?> index) {
-        return deletedKeys(Sweep.decode(stored.get(StateDatabase.OWN_FAMILY, key(index.family()))));
+    static KeyRange deletedKeys(Indexes.Lookup stored, TableIndex<?, ?, ?> index) {
+        Sweep sweep = Sweep.decode(stored.get(StateDatabase.OWN_FAMILY, key(index.family())));
+        return sweep == null ? KeyRange.NONE : sweep.deleted();
     }
 
     KeyRange deletedKeys(TableIndex<?, ?, ?> index) {
-        return deletedKeys(load(index));
-    }
-
-    private static KeyRange deletedKeys(@Nullable Sweep sweep) {
-        return sweep == null ? KeyRange.NONE : sweep.deleted();
+        return deletedKeys(batch::get, index);
     }
 
     /** Returns false if no index has stale entries or notes. */
@@ -107,19 +104,16 @@ final class StaleEntries {
         return !swept.isEmpty();
     }
 
-    /** Returns whether an entry that names an existing row belongs to a deleted one with the same key. */
-    static boolean isOfFormerRow(Indexes.Rows stored, TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
-        return stored.mayHaveStaleEntries()
-                && contradicts(stored.get(StateDatabase.OWN_FAMILY, noteKey(index, key)), entry);
+    /** Returns the value of the row that an entry names, or null if the entry is stale. */
+    static byte @Nullable [] valueOf(
+            Indexes.Lookup stored, boolean mayHaveNotes, TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
+        byte[] value = stored.get(index.table().name(), key);
+        byte[] note = value != null && mayHaveNotes ? stored.get(StateDatabase.OWN_FAMILY, noteKey(index, key)) : null;
+        return note == null || Arrays.equals(note, noteOf(entry)) ? value : null;
     }
 
     boolean isStale(TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
-        return batch.get(index.table().name(), key) == null
-                || (mayExist() && contradicts(batch.get(StateDatabase.OWN_FAMILY, noteKey(index, key)), entry));
-    }
-
-    private static boolean contradicts(byte @Nullable [] note, byte[] entry) {
-        return note != null && !Arrays.equals(note, noteOf(entry));
+        return valueOf(batch::get, mayExist(), index, entry, key) == null;
     }
 
     /** Returns whether a row needs a {@link #note} when it comes, goes or changes its entry. */
