@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  *   <li>{@code /live} has the status 200, or 503 if a replica has halted.
  *   <li>{@code /ready} has the status 200 if there is a replica and all are ready, otherwise 503. Beside other groups,
  *       one that {@linkplain io.consenso.runtime.Replica#awaitsFounding awaits its founding} does not count.
+ *   <li>{@code /livez} and {@code /readyz} are the same two routes, under the names that Kubernetes and etcd use.
  *   <li>{@code /metrics} has those of {@link NodeMetrics} and {@link ReplicaMetrics}, in the text format of Prometheus.
  * </ul>
  *
@@ -124,8 +125,8 @@ public final class HttpEndpoint implements AutoCloseable {
         try (exchange) {
             switch (exchange.getRequestURI().getPath()) {
                 case "/metrics" -> answer(exchange, 200, scrapes.text());
-                case "/live" -> answer(exchange, Probe.live(subjects()));
-                case "/ready" -> answer(exchange, Probe.ready(subjects()));
+                case "/live", "/livez" -> answer(exchange, Probe.live(subjects()));
+                case "/ready", "/readyz" -> answer(exchange, Probe.ready(subjects()));
                 default -> answer(exchange, 404, "use /metrics, /live or /ready\n");
             }
         }

@@ -102,6 +102,8 @@ class HttpEndpointTest {
     void oneGroupIsShownWithoutItsName() throws IOException {
         assertThat(request("GET /live")).isEqualTo("200 live\n");
         assertThat(request("GET /ready?verbose")).isEqualTo("200 ready\n");
+        assertThat(request("GET /livez")).isEqualTo("200 live\n");
+        assertThat(request("GET /readyz")).isEqualTo("200 ready\n");
         assertThat(request("HEAD /ready")).isEqualTo("200 ");
         assertThat(request("GET /")).isEqualTo("404 use /metrics, /live or /ready\n");
 
