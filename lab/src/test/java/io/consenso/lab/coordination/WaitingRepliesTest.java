@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limit on the bytes of replies that wait for slow callbacks, where the state machine does not wait. */
 class WaitingRepliesTest {
@@ -140,38 +141,38 @@ class WaitingRepliesTest {
         assertThat(failures).isNotEmpty().hasOnlyElementsOfType(ConsensusException.Overloaded.class);
     }
 
-    @Test
+    @ParameterizedTest
     @Tag("long")
-    void aCoordinationKeepsNoMoreThanItsShareOfTheHeap() {
+    @ValueSource(booleans = {false, true})
+    void aCoordinationAnswersMoreReadsThanFitItsShareOfTheHeap(boolean isOneSlow) {
         start(new Mixed(), 4L << 30);
         SharedMap map = await(() -> CompletableFuture.completedFuture(
                 Coordination.on(replica, machine, CoordinationOptions.of(process.peer()), process.host())
                         .map("map")));
         await(() -> map.put("key", LARGE));
-        int fitting = (int) (MemoryBudget.defaultBytes() / 4 / LARGE.length());
-        for (int round = 0; round < 2; round++) {
-            submitBehindSlowCallback(fitting + 100, () -> map.get("key"));
-            assertThat(answers).isBetween(fitting * 9 / 10, fitting + 2);
-            assertThat(failures)
-                    .allMatch(failure -> failure.getCause() instanceof ConsensusException.Overloaded
-                            && failure.getMessage().contains("slow callbacks"));
-        }
+        int count = (int) (MemoryBudget.defaultBytes() / 4 / LARGE.length()) + 100;
+        submit(count, () -> map.get("key"), isOneSlow);
+        assertThat(failures).isEmpty();
+    }
+
+    private void submitBehindSlowCallback(int count, Supplier<CompletableFuture<?>> call) {
+        submit(count, call, true);
     }
 
     /** Runs until all requests have ended. */
-    private void submitBehindSlowCallback(int count, Supplier<CompletableFuture<?>> call) {
+    private void submit(int count, Supplier<CompletableFuture<?>> call, boolean isFirstSlow) {
         answers = 0;
         failures.clear();
         process.run(() -> replica.batch(() -> {
             for (int i = 0; i < count; i++) {
-                boolean isFirst = i == 0;
+                boolean isSlow = isFirstSlow && i == 0;
                 var unused = call.get().whenComplete((reply, failure) -> {
                     if (failure == null) {
                         answers++;
                     } else {
                         failures.add(failure);
                     }
-                    if (isFirst) {
+                    if (isSlow) {
                         process.takes(Duration.ofSeconds(1));
                     }
                 });
