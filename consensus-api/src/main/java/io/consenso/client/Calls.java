@@ -46,7 +46,10 @@ final class Calls {
     }
 
     /** A reply, its value, and the member that has sent it. */
-    record Answer(PeerId member, ClientReply reply, Bytes value) {}
+    record Answer(PeerId member, ClientReply reply, Bytes value) {
+        /** Takes the place of an answer that is decoded. */
+        static final Answer DECODED = new Answer(PeerId.of("none"), ClientReply.getDefaultInstance(), Bytes.EMPTY);
+    }
 
     private static final class Call {
         private final ClientRequest.Builder request;

@@ -58,7 +58,8 @@ import org.slf4j.Logger;
  * #followNewHistories}.
  *
  * <p>Thread-safe. Futures complete one at a time. A callback that blocks delays the other futures of this client, but not
- * beyond their deadlines: other threads then complete them.
+ * beyond their deadlines: other threads then complete them. While the replies that wait for callbacks fill a third of the
+ * heap, further large ones are dropped: a query fails with {@code Overloaded}, and a command with {@code OutcomeUnknown}.
  * Cancelling the future of a query drops the query. A command or a change of the group continues.
  */
 public final class Client implements GroupCalls, AutoCloseable {
@@ -311,6 +312,8 @@ public final class Client implements GroupCalls, AutoCloseable {
         };
         boolean isDroppable = !ClientFrame.isChange(request);
         var unused = answer.thenApply(decode).whenComplete((value, failure) -> {
+            // The request may wait for callbacks, and must not keep the frame in memory.
+            answer.obtrudeValue(Calls.Answer.DECODED);
             // Only the thread that drops the call can get here outside the lane.
             if (!isDroppable || !call.future.isDone()) {
                 completions.add(call, value, failure == null ? null : failure.getCause());

@@ -73,6 +73,11 @@ final class Commands {
             add(this, nowNanos);
         }
 
+        @Override
+        ConsensusException withoutReply(String reason) {
+            return new ConsensusException.OutcomeUnknown("applied, but its reply was dropped: " + reason);
+        }
+
         void fail(ConsensusException failure) {
             completions.add(this, null, failure);
         }

@@ -2,17 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
+import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.runtime.internal.node.BlockedCallbacks;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -22,6 +25,9 @@ import org.slf4j.Logger;
  *
  * <p>If callbacks keep a future waiting beyond its deadline, all waiting futures bypass that lane. So do later ones, until
  * the callback that blocks has returned. The futures of the library itself always have another lane.
+ *
+ * <p>Replies can have any size, and the connection cannot wait for the callbacks, because it also carries renewals. So large
+ * replies are dropped while those that wait fill a third of the heap.
  */
 final class Completions {
     private static final Logger LOG = ForeignText.logger(Client.class);
@@ -32,6 +38,9 @@ final class Completions {
     /** For how many ticks a future may wait after its deadline. One that has timed out always waits a moment. */
     private static final int OVERDUE_TICKS_MAX = 3;
 
+    /** A reply up to this size is not counted. It takes about as much memory as its request. */
+    private static final int SMALL_BYTES = 256;
+
     private final String name;
     private final Host host;
     private final Host.Lane lane;
@@ -40,6 +49,7 @@ final class Completions {
     private final Submissions submissions;
     private final Surroundings surroundings = Surroundings.capture();
     private final Runnable delivery = this::deliver;
+    private final AtomicLong replyBytes = new AtomicLong();
 
     // Client lane only. After its end, the lane that watches in its place.
     private final ArrayDeque<Request<?>> finished = new ArrayDeque<>();
@@ -76,8 +86,24 @@ final class Completions {
 
     /** Ends a request with a value, or with a failure if there is one. Takes effect at {@link #flush}. Client lane. */
     <T> void add(Request<T> request, @Nullable T value, @Nullable Throwable failure) {
-        request.setOutcome(value, failure);
+        int bytes = value instanceof Bytes reply && !request.isOfLibrary ? reply.length() : 0;
+        if (bytes <= SMALL_BYTES || tryHold(request, bytes)) {
+            request.setOutcome(value, failure);
+        } else {
+            String reason = replyBytes + " bytes of replies wait for slow callbacks in this client;"
+                    + " move their work to an executor of your own";
+            request.setOutcome(null, request.withoutReply(reason));
+        }
         (request.isOfLibrary ? finishedOfLibrary : finished).add(request);
+    }
+
+    private boolean tryHold(Request<?> request, int bytes) {
+        if (replyBytes.get() >= MemoryBudget.defaultBytes()) {
+            return false;
+        }
+        request.replyBytes = bytes;
+        replyBytes.addAndGet(bytes);
+        return true;
     }
 
     /** Passes the ended requests to the lane for callbacks. Returns whether that lane has work. Client lane. */
@@ -235,6 +261,9 @@ final class Completions {
         // First, so that a callback finds room for the next request.
         if (!submissions.tryClaim(request)) {
             return;
+        }
+        if (request.replyBytes > 0) {
+            replyBytes.addAndGet(-request.replyBytes);
         }
         try {
             surroundings.run(request);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
+import io.consenso.ConsensusException;
 import io.consenso.RequestFuture;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.spi.Surroundings;
@@ -25,6 +26,9 @@ abstract class Request<T> implements Surroundings.Action<RuntimeException> {
     /** Whether a thread has begun to complete the future. */
     boolean isClaimed;
 
+    /** What its reply takes of the room for replies that wait. Set before the request is passed to another lane. */
+    int replyBytes;
+
     private @Nullable T value;
     private @Nullable Throwable failure;
 
@@ -37,6 +41,11 @@ abstract class Request<T> implements Surroundings.Action<RuntimeException> {
 
     /** Begins the work. Client lane. */
     abstract void begin(long nowNanos);
+
+    /** Returns the failure that takes the place of a reply for which there is no room. */
+    ConsensusException withoutReply(String reason) {
+        return new ConsensusException.Overloaded(reason);
+    }
 
     final void setOutcome(@Nullable T result, @Nullable Throwable thrown) {
         value = result;
