@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Runs queries on views, on a limited number of lanes and in the order of their arrival. Thread-safe. */
+/** Runs queries on views, on a limited number of lanes and in the order of their arrival, but for {@link #letOthersPass}. Thread-safe. */
 final class ParallelQueries {
     private final ReplicaContext context;
     private final Views views;
@@ -23,11 +23,17 @@ final class ParallelQueries {
     /** Whether a lane was woken that has not taken a query yet. It wakes the next one if there are more. */
     private boolean isStarting;
 
+    /** Whether a query that is not of the application has arrived since {@link #letOthersPass}. */
+    private boolean hasNewOthers;
+
     private boolean isStopped;
 
     /** A query with its view. Exactly one of {@link #run} and {@link #drop} is called. */
     interface Query {
         void run();
+
+        /** Returns whether its future can have callbacks of the application. */
+        boolean isOfApplication();
 
         boolean isOver(long nowNanos);
 
@@ -48,6 +54,7 @@ final class ParallelQueries {
         synchronized (this) {
             if (!isStopped) {
                 waiting.add(query);
+                hasNewOthers |= !query.isOfApplication();
                 wakeLane();
                 return;
             }
@@ -85,6 +92,19 @@ final class ParallelQueries {
         }
         wakeLane();
         return query;
+    }
+
+    /**
+     * Moves the queries of remote clients and of the library to the front. Call it when a lane has waited for callbacks. The
+     * queries of the application then run only as fast as those, and a remote holder needs a query to renew its lease.
+     */
+    synchronized void letOthersPass() {
+        if (hasNewOthers) {
+            hasNewOthers = false;
+            ArrayDeque<Query> others = new ArrayDeque<>();
+            waiting.removeIf(query -> !query.isOfApplication() && others.add(query));
+            others.descendingIterator().forEachRemaining(waiting::addFirst);
+        }
     }
 
     /** Drops the waiting queries that are cancelled or past their deadline. */

@@ -119,10 +119,10 @@ final class QueryRunner {
         try {
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            inTurn(read, t, 0, failing);
+            end(read, t, 0, failing, null);
             return;
         }
-        inTurn(read, reply, lengthOf(reply), completing);
+        end(read, reply, lengthOf(reply), completing, null);
     }
 
     private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
@@ -130,27 +130,25 @@ final class QueryRunner {
             lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
         } catch (Throwable t) {
             reads.leave(read);
-            inTurn(read, t, 0, failing);
+            end(read, t, 0, failing, null);
         }
     }
 
-    /** Allocates nothing unless the replica renews leases. */
-    private <T> void inTurn(Reads.Read read, T outcome, int bytes, BiConsumer<Reads.Read, T> ending) {
+    /**
+     * Ends a query. If the replica renews leases, keeps callbacks off the calling lane, because the holders need it. Otherwise
+     * allocates nothing.
+     *
+     * @param lanes null if the apply lane calls
+     */
+    private <T> void end(
+            Reads.Read read, T outcome, int bytes, BiConsumer<Reads.Read, T> ending, @Nullable ParallelQueries lanes) {
         CallbackTurns turns = requests.turns();
         if (turns == null || !read.isOfApplication()) {
             ending.accept(read, outcome);
-        } else {
+        } else if (lanes == null) {
             turns.addAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
-        }
-    }
-
-    /** Keeps callbacks off the lanes for queries if the replica renews leases, because remote holders need those lanes. */
-    private <T> void afterView(Reads.Read read, T outcome, int bytes, BiConsumer<Reads.Read, T> ending) {
-        CallbackTurns turns = requests.turns();
-        if (turns == null || !read.isOfApplication()) {
-            ending.accept(read, outcome);
-        } else {
-            turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
+        } else if (turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome))) {
+            lanes.letOthersPass();
         }
     }
 
@@ -208,10 +206,15 @@ final class QueryRunner {
                     view.release();
                 }
             } catch (Throwable t) {
-                afterView(read, t, 0, failing);
+                end(read, t, 0, failing, parallel);
                 return;
             }
-            afterView(read, reply, lengthOf(reply), completing);
+            end(read, reply, lengthOf(reply), completing, parallel);
+        }
+
+        @Override
+        public boolean isOfApplication() {
+            return read.isOfApplication();
         }
 
         @Override

@@ -81,9 +81,12 @@ public final class CallbackTurns {
         add(new Completion(future, false, bytes, action));
     }
 
-    /** Runs such an action without a turn, for a query that has run beside the state machine. Query lanes. */
-    public void passAnswer(CompletableFuture<?> future, int bytes, Runnable action) {
-        late.addOrWait(new Completion(future, false, bytes, action), ROUND_NANOS);
+    /**
+     * Runs such an action without a turn, for a query that has run beside the state machine. Returns whether the calling lane
+     * had to wait for room. Query lanes.
+     */
+    public boolean passAnswer(CompletableFuture<?> future, int bytes, Runnable action) {
+        return late.addOrWait(new Completion(future, false, bytes, action), ROUND_NANOS, STEP_NANOS);
     }
 
     private void add(Completion completion) {

@@ -8,8 +8,8 @@ import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
+import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * budget is dropped, and its future fails.
  *
  * <p>Each answer of a view waits here for a moment, even if no callback is slow. So each query lane may have one answer outside
- * the budget, and waits for it. Then only slow callbacks cause a drop, and a burst does not. Thread-safe.
+ * the budget, and waits until it has room. Then only slow callbacks cause a drop, and a burst does not. Thread-safe.
  */
 final class LateReplies {
     /** A reply up to this size is never dropped. It takes about as much memory as its future. */
@@ -33,8 +33,10 @@ final class LateReplies {
     private final int countMax;
     private final AtomicInteger count = new AtomicInteger();
 
-    /** How many more answers of views may wait outside the budget. */
-    private final Semaphore outside;
+    private final int outsideMax;
+
+    /** The answers of views that the budget does not count yet. Guarded by this. */
+    private final ArrayDeque<Outside> outside = new ArrayDeque<>();
 
     /** Never closed, because the replies may outlast their replica. */
     private final MemoryBudget.Account memory;
@@ -42,11 +44,14 @@ final class LateReplies {
     /** An action that completes a future with a reply of this length. */
     record Completion(CompletableFuture<?> future, boolean isCommand, int bytes, Runnable action) {}
 
+    /** @param left completes when the budget counts the answer, or when its action begins */
+    private record Outside(int bytes, CompletableFuture<Boolean> left) {}
+
     LateReplies(ReplicaContext context) {
         host = context.host();
         callbacks = context.callbacks();
         countMax = context.options().pendingCommandsMax();
-        outside = new Semaphore(context.options().parallelQueriesMax());
+        outsideMax = context.options().parallelQueriesMax();
         memory = context.node().budget().open(MemoryBudget.Use.LOCAL_REQUESTS);
     }
 
@@ -56,22 +61,43 @@ final class LateReplies {
         }
     }
 
-    /** Adds the answer of a view. If there is no room, waits at most so long until the callbacks have caught up with it. */
-    void addOrWait(Completion completion, long timeoutNanos) {
+    /**
+     * Adds the answer of a view. If there is no room, waits for it in steps, so that a pause of the process costs only one.
+     * Returns whether it has waited.
+     */
+    boolean addOrWait(Completion completion, long timeoutNanos, long stepNanos) {
         if (tryAdd(completion)) {
-            return;
+            return false;
         }
-        if (!outside.tryAcquire()) {
+        Outside answer = new Outside(completion.bytes(), new CompletableFuture<>());
+        if (!tryKeepOutside(answer)) {
             drop(completion);
-            return;
+            return false;
         }
-        CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        Runnable release = () -> {
-            outside.release();
-            begun.complete(true);
-        };
-        add(completion.future(), release, completion.action());
-        host.awaitUninterruptibly(begun, timeoutNanos);
+        add(completion.future(), () -> release(tryLeave(answer) ? 0 : answer.bytes()), completion.action());
+        for (long nanos = 0; nanos < timeoutNanos && !answer.left().isDone(); nanos += stepNanos) {
+            host.awaitUninterruptibly(answer.left(), stepNanos);
+        }
+        return true;
+    }
+
+    private synchronized boolean tryKeepOutside(Outside answer) {
+        return outside.size() < outsideMax && outside.add(answer);
+    }
+
+    /** Returns false if the answer is not outside the budget any more. */
+    private synchronized boolean tryLeave(Outside answer) {
+        return outside.remove(answer) && answer.left().complete(true);
+    }
+
+    /** Gives the room to the answers outside. Their lanes must not wait for all the replies before them. */
+    private void release(int bytes) {
+        memory.release(bytes);
+        synchronized (this) {
+            while (!outside.isEmpty() && memory.tryAcquire(outside.element().bytes())) {
+                outside.remove().left().complete(true);
+            }
+        }
     }
 
     private boolean tryAdd(Completion completion) {
@@ -79,7 +105,7 @@ final class LateReplies {
         if (bytes <= SMALL_BYTES) {
             add(completion.future(), () -> {}, completion.action());
         } else if (memory.tryAcquire(bytes)) {
-            add(completion.future(), () -> memory.release(bytes), completion.action());
+            add(completion.future(), () -> release(bytes), completion.action());
         } else {
             return false;
         }
