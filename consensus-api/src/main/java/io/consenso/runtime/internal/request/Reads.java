@@ -464,7 +464,8 @@ public final class Reads {
         if (late.isEmpty()) {
             return hasCancelled;
         }
-        fail(late, new ConsensusException.Overloaded("the state machine did not reach the query before its deadline"));
+        String reason = "the state machine did not reach the query before its deadline, or did not finish it";
+        fail(late, new ConsensusException.Overloaded(reason));
         return true;
     }
 
