@@ -134,7 +134,8 @@ public final class ApplyLane {
         sessions = new Sessions(replyMemory);
         replyExpiry = new ReplyExpiry(lane, replyMemory, sessions, position);
         applier = new Applier(context, replication, requests, sessions, features, lane, events::wake);
-        queries = new QueryRunner(context, machine, features.views(), requests, this::isEnding, events::fault);
+        queries = new QueryRunner(
+                context, machine, features.views(), requests, this::isEnding, events::fault, this::serveLater);
         this.tail = tail;
         this.requests = requests;
         tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped, queries::deliver);
@@ -500,6 +501,13 @@ public final class ApplyLane {
     private void serveGranted() {
         answerGranted();
         queries.deliver();
+    }
+
+    private void serveLater() {
+        tasks.handOver(() -> {
+            queries.beginSlice();
+            answerGranted();
+        });
     }
 
     private void answerGranted() {

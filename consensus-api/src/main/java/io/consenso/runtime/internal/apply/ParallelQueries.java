@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Runs queries on views, on a limited number of lanes and in the order of their arrival, but for {@link #letOthersPass}. Thread-safe. */
+/**
+ * Runs queries on views, on a limited number of lanes. Only {@link #letOthersPass} changes their order. Thread-safe.
+ */
 final class ParallelQueries {
     private final ReplicaContext context;
     private final Views views;

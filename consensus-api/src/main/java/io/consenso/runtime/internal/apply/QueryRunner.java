@@ -40,7 +40,9 @@ final class QueryRunner {
     private final Callbacks callbacks;
     private final BooleanSupplier isEnding;
     private final Consumer<Throwable> fault;
+    private final Runnable sliceEnded;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
+    private final QuerySlices slices = new QuerySlices();
     private final BiConsumer<Reads.Read, Bytes> completing = this::complete;
     private final BiConsumer<Reads.Read, Throwable> failing = this::fail;
 
@@ -54,6 +56,7 @@ final class QueryRunner {
     /**
      * @param isEnding whether the state machine must not be called any more
      * @param fault halts the replica, on any thread
+     * @param sliceEnded calls {@link #beginSlice} and {@link #serveUpTo} after the work that waits for the lane
      */
     QueryRunner(
             ReplicaContext context,
@@ -61,7 +64,8 @@ final class QueryRunner {
             Optional<Views> views,
             LocalRequests requests,
             BooleanSupplier isEnding,
-            Consumer<Throwable> fault) {
+            Consumer<Throwable> fault,
+            Runnable sliceEnded) {
         this.machine = machine;
         disk = machine.feature(DiskState.class);
         parallel = views.map(all -> new ParallelQueries(context, all)).orElse(null);
@@ -71,22 +75,52 @@ final class QueryRunner {
         callbacks = context.callbacks();
         this.isEnding = isEnding;
         this.fault = fault;
+        this.sliceEnded = sliceEnded;
     }
 
     void add(long atIndex, List<Reads.Read> queries) {
         granted.add(new Granted(atIndex, queries));
     }
 
-    /** Answers the queries that wait for this index or a lower one. Call {@link #deliver} afterwards. */
+    /**
+     * Answers the queries that wait for this index or a lower one. A replica that renews leases stops at the end of
+     * one of the {@link QuerySlices}. Call {@link #deliver} afterwards.
+     */
     void serveUpTo(long appliedIndex) {
+        CallbackTurns turns = requests.turns();
         while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {
             List<Reads.Read> queries = granted.remove().queries();
-            requests.batch(() -> {
-                for (int i = 0; i < queries.size(); i++) {
-                    answer(queries.get(i), appliedIndex);
-                }
-            });
+            if (turns == null) {
+                requests.batch(() -> answerAll(queries, appliedIndex));
+            } else {
+                slices.add(queries);
+            }
         }
+        if (turns != null && slices.hasNext()) {
+            requests.batch(() -> answerSlice(turns, appliedIndex));
+        }
+    }
+
+    private void answerAll(List<Reads.Read> queries, long appliedIndex) {
+        for (int i = 0; i < queries.size(); i++) {
+            answer(queries.get(i), appliedIndex);
+        }
+    }
+
+    /** The waits for callbacks do not count, because they have a limit of their own. */
+    private void answerSlice(CallbackTurns turns, long appliedIndex) {
+        while (slices.hasNext()) {
+            turns.runIfDue();
+            long start = host.nanoTime();
+            answer(slices.next(), appliedIndex);
+            if (slices.spend(host.nanoTime() - start)) {
+                sliceEnded.run();
+            }
+        }
+    }
+
+    void beginSlice() {
+        slices.beginSlice();
     }
 
     /** Completes the futures whose answers wait for a turn of the callbacks. */
@@ -98,10 +132,6 @@ final class QueryRunner {
     }
 
     private void answer(Reads.Read read, long appliedIndex) {
-        CallbackTurns turns = requests.turns();
-        if (turns != null) {
-            turns.runIfDue();
-        }
         if (isEnding.getAsBoolean()) {
             refuse(read);
         } else if (read.future().isDone()) {
@@ -219,7 +249,7 @@ final class QueryRunner {
 
         @Override
         public boolean isOver(long nowNanos) {
-            return read.future().isDone() || read.isLate(nowNanos);
+            return QueryRunner.isOver(read, nowNanos);
         }
 
         @Override
@@ -244,9 +274,9 @@ final class QueryRunner {
         if (parallel != null) {
             parallel.dropLate(nowNanos);
         }
+        slices.take(read -> isOver(read, nowNanos)).forEach(reads::leave);
         granted.removeIf(waiting -> {
-            boolean isOver = waiting.queries().stream()
-                    .allMatch(read -> read.isLate(nowNanos) || read.future().isDone());
+            boolean isOver = waiting.queries().stream().allMatch(read -> isOver(read, nowNanos));
             if (isOver) {
                 waiting.queries().forEach(reads::leave);
             }
@@ -254,7 +284,12 @@ final class QueryRunner {
         });
     }
 
+    private static boolean isOver(Reads.Read read, long nowNanos) {
+        return read.isLate(nowNanos) || read.future().isDone();
+    }
+
     void refuseAll() {
+        slices.take(read -> true).forEach(this::refuse);
         granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
         granted.clear();
         if (parallel != null) {

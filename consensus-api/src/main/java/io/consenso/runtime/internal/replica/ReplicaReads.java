@@ -84,7 +84,7 @@ final class ReplicaReads {
             Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, deadline);
             read.readWith(function);
             read.runAtBarrier(atBarrier);
-            read.began(now, mode.timeout().isPresent());
+            read.began(now, mode);
             if (remoteCheck != null || virtualCallers.tryEnter()) {
                 submit(read, mode, now);
             } else {

@@ -115,6 +115,7 @@ public final class Reads {
         private boolean isOverdue;
         private long beganNanos;
         private boolean hasOwnDeadline;
+        private boolean hasOwnIndex;
         private boolean isSampled;
 
         /**
@@ -175,10 +176,11 @@ public final class Reads {
             function = reader;
         }
 
-        /** Notes when the query has arrived, and whether it has its own timeout. Call it before it is submitted. */
-        public void began(long nowNanos, boolean hasTimeout) {
+        /** Notes when the query has arrived, and in which mode. Call it before it is submitted. */
+        public void began(long nowNanos, ReadMode mode) {
             beganNanos = nowNanos;
-            hasOwnDeadline = hasTimeout;
+            hasOwnDeadline = mode.timeout().isPresent();
+            hasOwnIndex = mode.indexMin() > 0;
         }
 
         /** Records the latency of some of the queries. */
@@ -204,6 +206,11 @@ public final class Reads {
         /** Returns whether its future can have callbacks of the application. */
         public boolean isOfApplication() {
             return !isRemote() && !RequestFuture.isOfLibrary(future);
+        }
+
+        /** Returns whether it looks like the query for events that a remote holder needs to renew its lease. */
+        public boolean mayRenewLease() {
+            return isRemote() && hasOwnIndex;
         }
 
         private boolean isRemote() {

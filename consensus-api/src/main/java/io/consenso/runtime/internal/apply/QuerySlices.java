@@ -1,0 +1,58 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.runtime.internal.request.Reads;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The queries whose index is applied, on a replica that renews leases. After each slice of 50 ms, they let the other
+ * work of the lane pass, so that a burst does not delay a renewal. A remote holder also needs a query to renew its
+ * lease. Such queries take turns with the others, because the replica cannot be sure which they are. Apply lane only.
+ */
+final class QuerySlices {
+    private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
+
+    private final ArrayDeque<Reads.Read> others = new ArrayDeque<>();
+    private final ArrayDeque<Reads.Read> renewing = new ArrayDeque<>();
+    private long leftNanos = SLICE_NANOS;
+    private boolean wasOther;
+
+    void add(List<Reads.Read> queries) {
+        for (Reads.Read read : queries) {
+            (read.mayRenewLease() ? renewing : others).add(read);
+        }
+    }
+
+    /** Returns whether a query waits, and the slice has time left. */
+    boolean hasNext() {
+        return leftNanos > 0 && !(others.isEmpty() && renewing.isEmpty());
+    }
+
+    Reads.Read next() {
+        wasOther = renewing.isEmpty() || (!wasOther && !others.isEmpty());
+        return (wasOther ? others : renewing).remove();
+    }
+
+    /** Counts the time of a query. Returns whether that ends the slice. */
+    boolean spend(long nanos) {
+        leftNanos -= nanos;
+        return leftNanos <= 0;
+    }
+
+    void beginSlice() {
+        leftNanos = SLICE_NANOS;
+    }
+
+    /** Removes and returns the queries that meet the condition. */
+    List<Reads.Read> take(Predicate<Reads.Read> condition) {
+        List<Reads.Read> taken = new ArrayList<>();
+        others.removeIf(read -> condition.test(read) && taken.add(read));
+        renewing.removeIf(read -> condition.test(read) && taken.add(read));
+        return taken;
+    }
+}
