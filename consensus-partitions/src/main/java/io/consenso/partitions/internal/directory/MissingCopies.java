@@ -4,6 +4,7 @@ package io.consenso.partitions.internal.directory;
 
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.NodeEntry;
 import io.consenso.partitions.proto.Row;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +27,7 @@ final class MissingCopies {
     private final Survey survey;
     private final Optional<Plan> plan;
     private final List<String> newDisks;
+    private final List<String> arrived;
     private final int agreedCopies;
     private final Map<String, String> reasons = new HashMap<>();
 
@@ -36,6 +38,10 @@ final class MissingCopies {
         newDisks = survey.nodes().entrySet().stream()
                 .filter(node -> !node.getValue().state().getFilled())
                 .map(Map.Entry::getKey)
+                .toList();
+        arrived = round.nodes().values().stream()
+                .filter(NodeEntry::getJoined)
+                .map(NodeEntry::getId)
                 .toList();
         agreedCopies = survey.nodes().values().stream()
                 .mapToInt(node -> node.state().getCopies())
@@ -69,7 +75,7 @@ final class MissingCopies {
             // The node may have become a voter before it lost its disk.
             Table.joining(row).stream().filter(newDisks::contains).forEach(nodes::add);
         }
-        if (row.getHoldersCount() + row.getLostCount() < copies(row)) {
+        if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
             plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
                     .map(known -> Table.without(known.target(row.getPartition()), row.getHoldersList()))
@@ -83,6 +89,11 @@ final class MissingCopies {
                 .map(leader -> survey.of(row.getPartition()).get(leader))
                 .filter(leader -> leader.hasMembers() && leader.getMembers().getIndex() == row.getMembersIndex())
                 .isPresent();
+    }
+
+    /** Otherwise the number of copies is new, and the group cannot grow. */
+    private boolean hasNodesForAllCopies(Row row) {
+        return Table.holdersAnd(row, arrived).size() >= agreedCopies;
     }
 
     /** Returns how many copies the group can get. It does not grow for a node that has never come, or while nodes disagree. */

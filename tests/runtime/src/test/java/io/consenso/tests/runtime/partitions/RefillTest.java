@@ -369,6 +369,50 @@ class RefillTest extends PartitionedTest {
         cluster.awaitReady(2);
     }
 
+    private void restartWithCopies(int copies, int... nodes) {
+        cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(copies));
+        cluster.crash(nodes);
+        cluster.boot(nodes);
+        awaitAdvice(nodes[0], copies + " copies need " + copies + " nodes");
+    }
+
+    @Test
+    void allNodesWantMoreCopiesThanThereAreNodes() {
+        foundThreeZones();
+        restartWithCopies(5, 1, 2, 3);
+
+        replaceEachDisk();
+    }
+
+    /** Each node starts only when the one before it is ready. */
+    @Test
+    void theNodesForMoreCopiesComeOneAfterAnother() {
+        prepare(2);
+        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.found(1);
+        restartWithCopies(3, 1);
+        cluster.want(1, 2, 3);
+
+        cluster.boot(2);
+        cluster.awaitReady(2);
+        cluster.boot(3);
+
+        assertReadyOnlyWith(3, 3, 5_000);
+        cluster.awaitSettled();
+    }
+
+    @Test
+    void theNodeIsNotWantedAnyMoreAndItsSuccessorNeverComes() {
+        foundThreeZones();
+        wipeUntilRemoved(1);
+        cluster.want(2, 3, 4);
+        cluster.run(5_000);
+        cluster.wipe(1);
+        cluster.boot(1);
+
+        assertReadyOnlyWith(3, 1, 5_000);
+    }
+
     @Test
     void nodesWithTheirDataAreReadyIfARestoredDirectoryFailsBeforeItSpreads() {
         foundThreeZones();
