@@ -29,16 +29,18 @@ final class MissingCopies {
     private final List<String> newDisks;
     private final List<String> arrived;
     private final int agreedCopies;
-    private final Map<String, String> reasons = new HashMap<>();
 
-    MissingCopies(Round round, Optional<Plan> plan) {
+    /** Returns why nodes must wait, by node. Examines no row if all of them have had their answer. */
+    static Map<String, String> reasons(Round round, Optional<Plan> plan) {
+        Set<String> waiting = Set.copyOf(round.survey().nodesWhere(state -> !state.getHasAllCopies()));
+        return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan).reasons(waiting);
+    }
+
+    private MissingCopies(Round round, Optional<Plan> plan) {
         this.round = round;
         this.plan = plan;
         survey = round.survey();
-        newDisks = survey.nodes().entrySet().stream()
-                .filter(node -> !node.getValue().state().getFilled())
-                .map(Map.Entry::getKey)
-                .toList();
+        newDisks = survey.nodesWhere(state -> !state.getFilled());
         arrived = round.nodes().values().stream()
                 .filter(NodeEntry::getJoined)
                 .map(NodeEntry::getId)
@@ -46,19 +48,21 @@ final class MissingCopies {
         agreedCopies = survey.nodes().values().stream()
                 .mapToInt(node -> node.state().getCopies())
                 .reduce(round.settings().copies(), Math::min);
+    }
+
+    private Map<String, String> reasons(Set<String> waiting) {
+        Map<String, String> reasons = new HashMap<>();
         boolean hasHeardAll = round.hasHeardAll();
         for (int partition = Names.DIRECTORY; partition < round.settings().count(); partition++) {
             Row row = round.table().row(partition);
             // A partition without any data has nothing to lose, and only its holders wait for a backup.
             if (!hasHeardAll || hasData(partition)) {
-                awaited(row).forEach(node -> reasons.computeIfAbsent(node, first -> reason(row, first)));
+                awaited(row).stream()
+                        .filter(waiting::contains)
+                        .forEach(node -> reasons.computeIfAbsent(node, first -> reason(row, first)));
             }
         }
-    }
-
-    /** Returns why the node must wait. */
-    Optional<String> of(String node) {
-        return Optional.ofNullable(reasons.get(node));
+        return reasons;
     }
 
     private boolean hasData(int partition) {

@@ -162,13 +162,13 @@ final class Overview {
             }
         }
         List<NodeEntry> directory = round.table().nodesOf(Names.DIRECTORY);
-        MissingCopies missing = new MissingCopies(round, plan);
+        Map<String, String> missing = MissingCopies.reasons(round, plan);
         Map<String, Assignment> assignments = new TreeMap<>();
         duties.forEach((node, own) -> assignments.put(
                 node,
                 Assignment.newBuilder()
                         .setFounded(round.table().header().getFounded())
-                        .setMissingCopy(missing.of(node).orElse(""))
+                        .setMissingCopy(missing.getOrDefault(node, ""))
                         .setRun(survey.run(node))
                         .addAllDuties(own)
                         .addAllNodes(own.stream()

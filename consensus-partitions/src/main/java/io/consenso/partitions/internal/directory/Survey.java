@@ -5,6 +5,7 @@ package io.consenso.partitions.internal.directory;
 import io.consenso.partitions.internal.base.Identities;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.NodeState;
 import io.consenso.partitions.proto.Row;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** What the nodes that are not silent say now, by partition. */
 final class Survey {
@@ -36,6 +38,13 @@ final class Survey {
 
     boolean answers(String node) {
         return nodes.containsKey(node);
+    }
+
+    List<String> nodesWhere(Predicate<NodeState> test) {
+        return nodes.entrySet().stream()
+                .filter(node -> test.test(node.getValue().state()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Returns the run of a node that answers. */

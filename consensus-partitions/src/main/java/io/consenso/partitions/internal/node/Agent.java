@@ -161,6 +161,10 @@ final class Agent {
         return orders.missingCopy();
     }
 
+    boolean hasAllCopies() {
+        return orders.hasAllCopies();
+    }
+
     /** Returns the first thing that keeps failing, with the remedy. */
     Optional<String> problem() {
         return orders.failure()
@@ -307,11 +311,15 @@ final class Agent {
     }
 
     private HeldReplica startReplica(int partition, boolean mayFound) throws IOException {
-        // A start that fails may leave data behind.
-        inventory.put(Holding.newBuilder().setPartition(partition).build());
-        HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
-        observe(partition, held, held.replica().status());
-        return held;
+        try {
+            HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
+            observe(partition, held, held.replica().status());
+            return held;
+        } catch (Throwable t) {
+            // The start may have left data behind.
+            inventory.put(Holding.newBuilder().setPartition(partition).build());
+            throw t;
+        }
     }
 
     /** Decides whether the replica serves, and notes it for the directory. Returns whether it is a ready member at rest. */

@@ -215,7 +215,8 @@ final class DirectoryLink {
                 .setAddress(channel.transport().address())
                 .setList(reader.get().digest())
                 .setFounded(record.getFounded())
-                .setFilled(record.getFilled());
+                .setFilled(record.getFilled())
+                .setHasAllCopies(agent.hasAllCopies());
         return record.hasDirectory() ? state.setDirectory(record.getDirectory()) : state;
     }
 

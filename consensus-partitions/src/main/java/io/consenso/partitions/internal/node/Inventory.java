@@ -10,9 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -22,10 +20,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 final class Inventory {
     private final long run;
-    private final SortedMap<Integer, Holding> holdings = new TreeMap<>();
+    private final Map<Integer, Holding> holdings = new ConcurrentSkipListMap<>();
     private final SortedSet<Integer> unready = new TreeSet<>();
-    private final Set<Integer> changed = new TreeSet<>();
-    private final Map<Integer, Holding> shown = new ConcurrentSkipListMap<>();
+    private boolean hasChanged;
     private volatile Published published;
 
     /** @param partitions a view, which may be newer than the version; then a later version follows */
@@ -44,7 +41,7 @@ final class Inventory {
 
     Inventory(long run) {
         this.run = run;
-        published = new Published(run, run, Collections.unmodifiableCollection(shown.values()), "");
+        published = new Published(run, run, Collections.unmodifiableCollection(holdings.values()), "");
     }
 
     /** Returns the random number of this start of the node. */
@@ -65,9 +62,7 @@ final class Inventory {
     }
 
     void put(Holding holding) {
-        if (!holding.equals(holdings.put(holding.getPartition(), holding))) {
-            changed.add(holding.getPartition());
-        }
+        hasChanged |= !holding.equals(holdings.put(holding.getPartition(), holding));
         if (holding.getReady()) {
             unready.remove(holding.getPartition());
         } else {
@@ -78,15 +73,14 @@ final class Inventory {
     void remove(int partition) {
         holdings.remove(partition);
         unready.remove(partition);
-        changed.add(partition);
+        hasChanged = true;
     }
 
-    /** Takes time only for what has changed, because it runs after each start of a replica. */
+    /** Makes the next report carry the changes so far. */
     void publish(String problem) {
         Published before = published;
-        if (!changed.isEmpty() || !problem.equals(before.problem())) {
-            changed.forEach(partition -> shown.compute(partition, (same, old) -> holdings.get(same)));
-            changed.clear();
+        if (hasChanged || !problem.equals(before.problem())) {
+            hasChanged = false;
             published = new Published(run, before.version() + 1, before.partitions(), problem);
         }
     }

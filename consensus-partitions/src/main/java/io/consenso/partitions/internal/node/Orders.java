@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What this node should do. The part that must survive a restart is stored first. Only the lane of the agent follows. */
 final class Orders {
@@ -27,10 +28,14 @@ final class Orders {
     private volatile List<NodeEntry> promised = List.of();
     private volatile Map<Integer, Duty> duties = Map.of();
     private volatile Optional<String> failure = Optional.empty();
-    private volatile Optional<String> missingCopy;
+
+    /**
+     * What this run of the node waits for. Null if nothing is known yet. The empty text is final: copies that are missed later
+     * do not count, because all nodes may get some at the same time.
+     */
+    private volatile @Nullable String missingCopy;
 
     // Lane only.
-    private boolean hasAllCopies;
     private Given followed = given;
     private Map<String, String> addresses = Map.of();
 
@@ -42,8 +47,8 @@ final class Orders {
         this.replicas = replicas;
         this.inventory = inventory;
         missingCopy = store.record().getFilled()
-                ? Optional.empty()
-                : Optional.of("has a new disk, and waits until the directory has checked its copies");
+                ? null
+                : "has a new disk, and waits until the directory has checked its copies";
     }
 
     void give(Optional<Identity> directory, Assignment assignment) {
@@ -72,7 +77,12 @@ final class Orders {
 
     /** Returns what the directory makes this node wait for after its start. */
     Optional<String> missingCopy() {
-        return missingCopy;
+        return Optional.ofNullable(missingCopy).filter(text -> !text.isEmpty()).map(ForeignText::line);
+    }
+
+    /** Returns whether the directory has found, since the start, that this node lacks no copy. */
+    boolean hasAllCopies() {
+        return "".equals(missingCopy);
     }
 
     /** Makes the last assignment valid, and returns the partitions for which that changes something. */
@@ -99,8 +109,7 @@ final class Orders {
         assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
         NodeRecord record = store.record();
         Map<Integer, Long> confirmed = store.confirmed();
-        // Copies that are missed later do not count, because all nodes may get some at the same time.
-        boolean isVerdict = !hasAllCopies && assignment.getFounded() && assignment.getRun() == inventory.run();
+        boolean isVerdict = !hasAllCopies() && assignment.getFounded() && assignment.getRun() == inventory.run();
         boolean isFilled = isVerdict && assignment.getMissingCopy().isEmpty();
         if (orders.directory().isPresent()) {
             store.follow(orders.directory().get(), assignment.getFounded(), isFilled, confirmations(assignment));
@@ -118,8 +127,7 @@ final class Orders {
         addresses = named;
         duties = next;
         if (isVerdict) {
-            hasAllCopies = isFilled;
-            missingCopy = isFilled ? Optional.empty() : Optional.of(ForeignText.line(assignment.getMissingCopy()));
+            missingCopy = assignment.getMissingCopy();
         }
         return concerned;
     }
