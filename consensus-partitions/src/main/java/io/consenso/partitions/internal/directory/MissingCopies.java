@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides when a node that has started may become ready: when each copy that it has lost is replaced. So a rollout that waits
@@ -75,10 +76,7 @@ final class MissingCopies {
         }
         Set<String> nodes = new HashSet<>(row.getLostList());
         nodes.addAll(Table.without(row.getHoldersList(), survey.at(row.getPartition(), Holding.Stage.MEMBER)));
-        if (!isCurrent(row)) {
-            // The node may have become a voter before it lost its disk.
-            Table.joining(row).stream().filter(newDisks::contains).forEach(nodes::add);
-        }
+        newVoters(row).filter(newDisks::contains).forEach(nodes::add);
         if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
             plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
@@ -88,11 +86,14 @@ final class MissingCopies {
         return nodes;
     }
 
-    private boolean isCurrent(Row row) {
-        return survey.leader(row)
-                .map(leader -> survey.of(row.getPartition()).get(leader))
-                .filter(leader -> leader.hasMembers() && leader.getMembers().getIndex() == row.getMembersIndex())
-                .isPresent();
+    /** Returns the nodes that may vote although the row lacks them. A step may have been taken back too late. */
+    private Stream<String> newVoters(Row row) {
+        return Stream.concat(
+                        survey.of(row.getPartition()).values().stream()
+                                .flatMap(copy -> copy.getNewVotersList().stream()),
+                        Table.joining(row).stream()
+                                .filter(any -> survey.leader(row).isEmpty()))
+                .filter(node -> !row.getHoldersList().contains(node));
     }
 
     /** Otherwise the number of copies is new, and the group cannot grow. */

@@ -19,6 +19,7 @@ import io.consenso.runtime.Replica;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -133,6 +134,22 @@ final class HeldReplica {
         }
         wanted.follow(duty, addresses);
         return true;
+    }
+
+    /** Returns the voters that the duty lacks, also those of a decided change. Older members than the duty's do not count. */
+    List<String> newVoters(Duty duty, Membership members) {
+        if (members.index() < duty.getMembersIndex() || isForeignTo(duty)) {
+            return List.of();
+        }
+        return members
+                .change()
+                .filter(Membership.Change::isDecided)
+                .map(Membership.Change::voters)
+                .orElse(members.voters())
+                .stream()
+                .map(PeerId::value)
+                .filter(voter -> !duty.getHoldersList().contains(voter))
+                .toList();
     }
 
     static boolean isCommitted(Status status) {

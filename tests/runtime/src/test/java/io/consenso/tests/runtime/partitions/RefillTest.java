@@ -189,6 +189,35 @@ class RefillTest extends PartitionedTest {
         assertFirstNodeWaitsForTheFourth();
     }
 
+    /** The row has dropped the successor, but the partition can only go on with it. */
+    @Test
+    void theMoveToTheNodeIsTakenBackTooLate() {
+        isBroken = false;
+        foundWithBrokenFourthNode(1);
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) -> group.equals(cluster.group(0)) && isRemovingFirstNode(group)
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+        cluster.want(2, 3, 4);
+        cluster.boot(4);
+        cluster.runUntil(() -> isRemovingFirstNode(cluster.group(0)));
+        cluster.want(1, 2, 3);
+        cluster.awaitPlacement(
+                placement -> placement.partitions().get(0).joining().isEmpty());
+
+        cluster.wipe(4);
+        cluster.boot(4);
+
+        for (int passed = 0; passed < 3_000; passed += 20) {
+            cluster.run(20);
+            assertThat(cluster.isReady(4)).as(cluster::describe).isFalse();
+        }
+        cluster.simulation.network().unfilter();
+        cluster.awaitReady(4);
+        cluster.awaitSettled();
+    }
+
     private boolean isRemovingFirstNode(String group) {
         return cluster.replicasOf(group)
                 .flatMap(replica -> replica.status().membership().change().stream())
