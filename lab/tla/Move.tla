@@ -8,7 +8,7 @@ EXTENDS Basics, Sequences
 
 CONSTANTS
   Nodes,
-  Targets,       \* where a plan may want the partition
+  Targets,       \* where a plan may want the partition, or NoPlan
   Plans,         \* how often the plan changes
   Together,      \* these nodes talk to the directory in one step, which keeps a check small
   Deposed,       \* a former leader may report the members with these indexes at any later time
@@ -23,6 +23,7 @@ Founders == {1, 2, 3}
 Copies == 3
 None == -1
 Empty == 0
+NoPlan == {}
 NoDuty == [index |-> 0, wanted |-> {}]
 
 VARIABLES
@@ -31,6 +32,7 @@ VARIABLES
   lost,      \* the members that have lost their disk
   deleted,   \* the members that have deleted their data
   away,      \* the silent nodes
+  unfilled,  \* the nodes with a new disk that are not ready yet
   copy,      \* on each node: None, Empty, or the index of the last members that it has
   duty,      \* in each agent: the row that it has got
   list,      \* in each autopilot: the duty whose wanted members it follows
@@ -45,16 +47,16 @@ VARIABLES
 group == <<log, decided, lost, deleted>>
 agents == <<duty, list, closing>>
 directory == <<row, said, target>>
-vars == <<group, away, copy, agents, directory, late, budget, past>>
+vars == <<group, away, unfilled, copy, agents, directory, late, budget, past>>
 
 Init ==
   /\ log = <<[voters |-> Founders, joining |-> {}, leaving |-> {}]>>
-  /\ decided = {} /\ lost = {} /\ deleted = {} /\ away = {} /\ late = {}
+  /\ decided = {} /\ lost = {} /\ deleted = {} /\ away = {} /\ unfilled = {} /\ late = {}
   /\ copy = [n \in Nodes |-> IF n \in Founders THEN 1 ELSE None]
   /\ duty = [n \in Nodes |-> IF n \in Founders THEN [index |-> 1, wanted |-> Founders] ELSE NoDuty]
   /\ list = duty
   /\ closing = [n \in Nodes |-> None]
-  /\ row = [index |-> 1, wanted |-> Founders, isConfirmed |-> TRUE]
+  /\ row = [index |-> 1, wanted |-> Founders, lost |-> {}, isConfirmed |-> TRUE]
   /\ said = [n \in Nodes |-> IF n \in Founders THEN "data" ELSE "nothing"]
   /\ target = Founders
   /\ budget = [plans |-> Plans, faults |-> Faults]
@@ -130,7 +132,6 @@ Partition ==
 (* The leader of the directory. *)
 
 Holders == log[row.index].voters
-Surplus == row.wanted \ target
 Silent == {n \in Nodes : said[n] = "silent"}
 
 (* Corrections.follow, for a leader that reports the members with this index. *)
@@ -139,13 +140,20 @@ AddsOnlyWanted(voters) == voters \subseteq Holders \cup row.wanted
 KeepsWanted(voters) == Holders \cap row.wanted \subseteq voters
 IsExplained(voters) == row.isConfirmed /\ AddsOnlyWanted(voters) /\ KeepsWanted(voters)
 
+LostHolders(voters) ==
+  LET former == Holders \cup row.lost
+  IN IF row.isConfirmed /\ voters \subseteq former THEN (IF voters = row.wanted THEN row.lost ELSE former) \ voters ELSE {}
+
 Correct(i) ==
   /\ ~IsOld(i)
-  /\ row' = IF IsExplained(log[i].voters) THEN [row EXCEPT !.index = i]
-            ELSE [index |-> i, wanted |-> log[i].voters, isConfirmed |-> TRUE]
+  /\ row' = IF IsExplained(log[i].voters) THEN [row EXCEPT !.index = i, !.lost = LostHolders(log[i].voters)]
+            ELSE [index |-> i, wanted |-> log[i].voters, lost |-> LostHolders(log[i].voters), isConfirmed |-> TRUE]
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
-(* Steps. *)
+(* Steps. A lost copy returns to its node, with or without a plan, unless another node comes in its place. *)
+Refilled == IF row.wanted \subseteq Holders \cup row.lost THEN Holders \cup row.lost ELSE row.wanted
+Aim == IF (row.lost \cap Refilled) \ Silent # {} THEN Refilled ELSE target
+Surplus == row.wanted \ Aim
 MayBegin == Holders = row.wanted \/ Surplus \cap Silent # {}
 IsAdded == row.wanted \subseteq Holders
 Kept == Holders
@@ -154,9 +162,9 @@ MayJoin(n) == said[n] = "nothing" \/ (n \in Holders \ Silent)
 TakeBack == row' = [row EXCEPT !.wanted = (@ \ Surplus) \cup Kept]
 
 Grow ==
-  \E n \in target \ row.wanted :
+  \E n \in Aim \ row.wanted :
     /\ MayBegin /\ MayJoin(n)
-    /\ IF Cardinality(row.wanted) < Cardinality(target) THEN row' = [row EXCEPT !.wanted = @ \cup {n}]
+    /\ IF Cardinality(row.wanted) < Cardinality(Aim) THEN row' = [row EXCEPT !.wanted = @ \cup {n}]
        ELSE IsAdded /\ \E old \in Surplus : row' = [row EXCEPT !.wanted = (@ \cup {n}) \ {old}]
 
 Shrink ==
@@ -164,10 +172,16 @@ Shrink ==
   /\ \E n \in IF Surplus \cap Silent # {} THEN Surplus \cap Silent ELSE Surplus : row' = [row EXCEPT !.wanted = @ \ {n}]
 
 Step ==
-  /\ row.isConfirmed
+  /\ row.isConfirmed /\ Aim # NoPlan
   /\ \E n \in Nodes : said[n] \in {"empty", "data"}
   /\ IF Surplus \ Holders # {} THEN TakeBack
-     ELSE IF Cardinality(row.wanted) > Cardinality(target) THEN Shrink ELSE Grow
+     ELSE IF Cardinality(row.wanted) > Cardinality(Aim) THEN Shrink ELSE Grow
+  /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
+
+(* Steps.withEligibleLost: a node that the plan does not use may have left the wanted members. *)
+Forget(n) ==
+  /\ target # NoPlan /\ n \notin target
+  /\ row' = [row EXCEPT !.lost = @ \ {n}]
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
 -----------------------------------------------------------------------------
@@ -223,6 +237,20 @@ Deliver(message) ==
         ELSE /\ Visit({n \in nodes \ away : closing[n] = None}, LAMBDA n : message.content[n])
              /\ UNCHANGED said
 
+(* MissingCopies. A verdict counts only for the run of the node that has reported. A restart takes longer than a
+   report, so the other copies have named their new voters by then. *)
+HasReported(n) == said[n] = Holding(n)
+IsNamedAsLost(n) == n \in row.lost
+LacksItsCopy(n) == n \in Holders /\ said[n] # "data"
+IsNewVoter(n) == n \in (Voters \cup decided) \ Holders
+IsUnexplained == ~row.isConfirmed \/ Cardinality(Holders) + Cardinality(row.lost) < Copies
+
+BecomeReady(n) ==
+  /\ HasReported(n)
+  /\ ~(IsNamedAsLost(n) \/ LacksItsCopy(n) \/ IsNewVoter(n) \/ IsUnexplained)
+  /\ unfilled' = unfilled \ {n}
+  /\ UNCHANGED <<group, away, copy, agents, directory, late, budget, past>>
+
 (* Removals. An answer may be of any age, so it has any members that were ever committed. *)
 Excludes(n, i) == n \notin MembersAt(i)
 IsNewerThanCopy(n, i) == i >= copy[n]
@@ -274,8 +302,10 @@ EndProcess(n) ==
 
 Restart(n) == EndProcess(n) /\ UNCHANGED <<lost, copy, past>>
 
+(* As in a rollout, the next disk is lost only when the last node is ready. *)
 LoseDisk(n) ==
-  /\ copy[n] > Empty
+  /\ copy[n] > Empty /\ unfilled = {}
+  /\ unfilled' = {n}
   /\ copy' = [copy EXCEPT ![n] = None]
   /\ lost' = lost \cup ({n} \cap MembersAt(Last))
   /\ past' = [past EXCEPT !.removed = @ \ {n}, !.losses = @ + 1]
@@ -287,7 +317,7 @@ EndController ==
   /\ UNCHANGED <<group, away, copy, agents, target, past>>
 
 (* Round.isConfirmed: the restored directory has another history. *)
-Restored(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, isConfirmed |-> FALSE]
+Restored(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, lost |-> {}, isConfirmed |-> FALSE]
 MayRestore == TRUE
 
 Delay(nodes) ==
@@ -300,26 +330,32 @@ Delay(nodes) ==
 Fault ==
   /\ budget.faults > 0
   /\ budget' = [budget EXCEPT !.faults = @ - 1]
-  /\ \/ \E n \in MayLeave \ away : Leave(n)
-     \/ \E n \in MayRestart \cap Nodes : Restart(n)
-     \/ \E n \in MayLoseDisk \cap Nodes : LoseDisk(n)
-     \/ Directory \in MayRestart /\ EndController /\ UNCHANGED row
-     \/ Directory \in MayLoseDisk /\ MayRestore /\ EndController /\ \E i \in 1..Last : row' = Restored(i)
-     \/ \E nodes \in Batches : nodes \subseteq MayBeLate /\ Delay(nodes)
+  /\ \/ \E n \in MayLoseDisk \cap Nodes : LoseDisk(n)
+     \/ /\ UNCHANGED unfilled
+        /\ \/ \E n \in MayLeave \ away : Leave(n)
+           \/ \E n \in MayRestart \cap Nodes : Restart(n)
+           \/ Directory \in MayRestart /\ EndController /\ UNCHANGED row
+           \/ Directory \in MayLoseDisk /\ MayRestore /\ EndController /\ \E i \in 1..Last : row' = Restored(i)
+           \/ \E nodes \in Batches : nodes \subseteq MayBeLate /\ Delay(nodes)
 
 Progress ==
-  \/ Partition \/ Step \/ Correct(Last)
-  \/ \E nodes \in Batches : Exchange(nodes)
-  \/ \E n \in Nodes \ away : BeginToClose(n) \/ CloseAndDelete(n)
-  \/ \E message \in late : Deliver(message)
-  \/ \E n \in away \ Silent : Leave(n) /\ UNCHANGED budget
+  \/ \E n \in unfilled \ away : BecomeReady(n)
+  \/ /\ UNCHANGED unfilled
+     /\ \/ Partition \/ Step \/ Correct(Last)
+        \/ \E nodes \in Batches : Exchange(nodes)
+        \/ \E n \in Nodes \ away : BeginToClose(n) \/ CloseAndDelete(n)
+        \/ \E message \in late : Deliver(message)
+        \/ \E n \in away \ Silent : Leave(n) /\ UNCHANGED budget
 
 Next ==
-  \/ Progress \/ Replan \/ Fault
-  \/ \E i \in Deposed \cap 1..(Last - 1) : Correct(i)
-  \/ decided # {} /\ \E nodes \in Batches : Revisit(nodes)
-  \/ \E n \in away : Return(n)
-  \/ \E n \in Nodes \ away : Repeat(n)
+  \/ Progress \/ Fault
+  \/ /\ UNCHANGED unfilled
+     /\ \/ Replan
+        \/ \E n \in row.lost : Forget(n)
+        \/ \E i \in Deposed \cap 1..(Last - 1) : Correct(i)
+        \/ decided # {} /\ \E nodes \in Batches : Revisit(nodes)
+        \/ \E n \in away : Return(n)
+        \/ \E n \in Nodes \ away : Repeat(n)
 
 -----------------------------------------------------------------------------
 DataOnMajority == IsMajority({n \in Nodes : copy[n] = Last} \cup lost, Voters)
@@ -336,7 +372,11 @@ ReturnsClean == Joining \cap past.removed = {}
 
 NoDetour == Last <= 1 + 2 * Plans
 
-HasArrived == Voters = target /\ Joining = {} /\ decided = {} /\ target \subseteq InSync /\ Answering = target
+ReadyIsFilled == unfilled = {} => Cardinality(Voters \ lost) >= Copies /\ decided \cap lost = {}
+
+HasArrived ==
+  /\ target \in {Voters, NoPlan} /\ Joining = {} /\ decided = {} /\ unfilled = {}
+  /\ Voters \subseteq InSync /\ Answering = Voters
 
 NeverStuck ==
   \/ target \cap away # {} \/ ~IsMajority(InSync, Voters) \/ (decided # {} /\ ~IsMajority(InSync, decided))

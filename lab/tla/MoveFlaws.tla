@@ -3,6 +3,7 @@
 EXTENDS Move
 
 Always == TRUE
+Never == FALSE
 Always1(a) == TRUE
 Always2(a, b) == TRUE
 Never1(a) == FALSE
@@ -22,12 +23,16 @@ NoTickets(message, nodes) == ~message.isReport /\ DOMAIN message.content \cap no
 
 NoSequence(message, nodes) == message.isReport /\ DOMAIN message.content \cap nodes # {}
 
-TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, isConfirmed |-> TRUE]
+TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, lost |-> {}, isConfirmed |-> TRUE]
 
 TrustsEmptyReport(voters) ==
   \A n \in (Holders \cap row.wanted) \ voters : said[n] \in {"nothing", "empty"} /\ voters \subseteq row.wanted
 
 ExplainsAll(voters) == row.isConfirmed
+
+OnlyThePlan == target
+
+OnlyIfWanted(n) == n \in row.wanted \ Holders /\ (row.index # Last \/ decided # {})
 
 (* No flaw, but a bound: no autopilot has anything to do. *)
 IsAtRest == decided = {} /\ Joining = {} /\ \A n \in Voters : list[n].wanted = Voters
