@@ -18,4 +18,10 @@ import java.util.Set;
 public interface ApprovedMembers extends WantedMembers {
     /** Returns whether this is the present list, and the source has seen the members with this index. Must not block. */
     boolean approves(Set<PeerId> wanted, long membersIndex);
+
+    /**
+     * Sets the task to run after each change of the list. The autopilot does not read this source in each interval,
+     * because a process may have thousands of them. If the task throws, run it again later.
+     */
+    void onChange(Runnable task);
 }

@@ -151,7 +151,7 @@ public final class Autopilot implements AutoCloseable {
 
     private void look() {
         rounds.resume();
-        look(replica.status());
+        reader.resume(look(replica.status()).wanted());
     }
 
     /** Every report comes from here, so a peer that has one learns when it is outdated. Any thread. */

@@ -28,7 +28,7 @@ final class NodeWatch {
      * Bounds the cost of looking for changes that have no event, which are mainly those of health. They only alter the advice
      * of a group that rests, because a question always gets a new report.
      */
-    private static final long NANOS_PER_LOOK = Duration.ofMillis(5).toNanos();
+    private static final long NANOS_PER_LOOK = Duration.ofMillis(20).toNanos();
 
     /** The questions of fewer groups overload no peer. */
     private static final int GROUPS_UNTHROTTLED_MAX = 32;

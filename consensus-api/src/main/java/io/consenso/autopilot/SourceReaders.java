@@ -28,7 +28,7 @@ final class SourceReaders {
     /** Guarded by this. */
     private final Map<Source, Shared<WantedReader>> readers = new LinkedHashMap<>();
 
-    private volatile List<WantedReader> all = List.of();
+    private volatile List<WantedReader> polled = List.of();
     private volatile Host.Lane common;
 
     /** Compares by identity, because a source of the application may have any {@code equals}. */
@@ -78,21 +78,26 @@ final class SourceReaders {
     }
 
     private void list() {
-        all = readers.values().stream().map(Shared::get).toList();
+        polled = readers.values().stream()
+                .map(Shared::get)
+                .filter(WantedReader::isPolled)
+                .toList();
     }
 
     void readAll() {
-        List<WantedReader> quick = new ArrayList<>(all.size());
-        for (WantedReader reader : all) {
+        List<WantedReader> quick = new ArrayList<>();
+        for (WantedReader reader : polled) {
             if (reader.isQuick()) {
                 quick.add(reader);
             } else {
                 reader.readApart();
             }
         }
-        Batch batch = new Batch(quick);
-        common.defer(batch::read);
-        timers.after(options.interval().toNanos() / PARTS_OF_INTERVAL, batch::rescue);
+        if (!quick.isEmpty()) {
+            Batch batch = new Batch(quick);
+            common.defer(batch::read);
+            timers.after(options.interval().toNanos() / PARTS_OF_INTERVAL, batch::rescue);
+        }
     }
 
     /** Does not wait for a source that blocks. Close the lane of the timers first. */

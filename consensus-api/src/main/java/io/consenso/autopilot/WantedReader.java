@@ -64,6 +64,11 @@ final class WantedReader {
     /** Runs the task when the list changes, and when it has settled. */
     void follow(Runnable onChange) {
         followers.add(onChange);
+        if (source instanceof ApprovedMembers approving) {
+            approving.onChange(() -> {
+                var unused = readNow();
+            });
+        }
         var unused = readNow();
         Repetition.after(lane, options.settleNanos(), () -> readThen(onChange));
     }
@@ -100,6 +105,18 @@ final class WantedReader {
 
     private synchronized boolean isRequested() {
         return requested != null;
+    }
+
+    /** Returns whether the source must be read in each interval, because it does not announce its changes. */
+    boolean isPolled() {
+        return !(source instanceof ApprovedMembers);
+    }
+
+    /** Makes up for a read that has failed or came too early, if no poll does. Call it regularly. */
+    void resume(Wanted known) {
+        if (!isPolled() && !(isQuick && known.isSettled())) {
+            readApart();
+        }
     }
 
     /** Returns whether the last read has ended, and has not blocked. */
@@ -213,7 +230,7 @@ final class WantedReader {
     /** @param startNanos no list counts as older. An autopilot that starts must give an existing group time to reach it */
     Wanted get(long startNanos) {
         Reading reading = last;
-        boolean hangs = host.nanoTime() - reading.atNanos() > options.patienceNanos();
+        boolean hangs = isPolled() && host.nanoTime() - reading.atNanos() > options.patienceNanos();
         Optional<String> failure = hangs ? Optional.of("the source does not answer") : reading.failure();
         long sameNanos = Math.min(reading.atNanos() - reading.sinceNanos(), reading.atNanos() - startNanos);
         boolean isSettled = failure.isEmpty() && sameNanos >= options.settleNanos();

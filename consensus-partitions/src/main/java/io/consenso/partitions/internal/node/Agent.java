@@ -153,6 +153,10 @@ final class Agent {
         return inventory.published();
     }
 
+    Set<Integer> unready() {
+        return inventory.unready();
+    }
+
     Map<Integer, Duty> duties() {
         return orders.duties();
     }
@@ -291,7 +295,8 @@ final class Agent {
         }
         replicas.close(partition);
         // Only lower numbers count, so all founders of the lowest partition that is not ready start it.
-        if (starts >= STARTS_PER_INTERVAL_MAX || (mayFound && inventory.unreadyBelow(partition) >= FOUNDINGS_MAX)) {
+        if (starts >= STARTS_PER_INTERVAL_MAX
+                || (mayFound && inventory.unready().headSet(partition).size() >= FOUNDINGS_MAX)) {
             return Optional.empty();
         }
         starts++;

@@ -13,14 +13,24 @@ import java.util.TreeMap;
 /** The list of the last duty, for the autopilot of one replica. The lane of the agent changes it; any thread reads. */
 final class DutyMembers implements ApprovedMembers {
     private volatile Given given = new Given(Map.of(), 0);
+    private volatile Runnable onChange = () -> {};
+    private Map<PeerId, String> announced = Map.of();
 
     private record Given(Map<PeerId, String> wanted, long membersIndex) {}
 
     void follow(Duty duty, Map<String, String> addresses) {
         Map<PeerId, String> next = new TreeMap<>();
         duty.getWantedList().forEach(node -> next.put(PeerId.of(node), addresses.getOrDefault(node, "")));
-        // The autopilot compares the same immutable map fastest.
-        given = new Given(next.equals(given.wanted()) ? given.wanted() : Map.copyOf(next), duty.getMembersIndex());
+        given = new Given(Map.copyOf(next), duty.getMembersIndex());
+        if (!next.equals(announced)) {
+            onChange.run();
+            announced = given.wanted();
+        }
+    }
+
+    @Override
+    public void onChange(Runnable task) {
+        onChange = task;
     }
 
     @Override

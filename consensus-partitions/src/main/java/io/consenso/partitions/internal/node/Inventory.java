@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * What this node has of each partition, as it reports that to the directory. The lane of the agent changes it; any thread reads
@@ -21,7 +22,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class Inventory {
     private final long run;
     private final Map<Integer, Holding> holdings = new ConcurrentSkipListMap<>();
-    private final SortedSet<Integer> unready = new TreeSet<>();
+    private final SortedSet<Integer> unready = new ConcurrentSkipListSet<>();
     private boolean hasChanged;
     private volatile Published published;
 
@@ -57,8 +58,9 @@ final class Inventory {
         return holdings.keySet();
     }
 
-    int unreadyBelow(int partition) {
-        return unready.headSet(partition).size();
+    /** Returns a view of the partitions whose copies are not ready. Any thread. */
+    SortedSet<Integer> unready() {
+        return unready;
     }
 
     void put(Holding holding) {

@@ -9,7 +9,6 @@ import io.consenso.Standing;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
-import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.NodeRecord;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +41,12 @@ record NodeHealth(
 
     /** Returns why a backup that should continue does not. Its autopilot remembers the old group until a restart. */
     private Optional<String> ofBackup() {
-        return agent.published().partitions().stream()
-                .filter(holding -> holding.getStage() == Holding.Stage.RESTORED)
-                .flatMap(holding -> Stream.ofNullable(agent.duties().get(holding.getPartition())))
+        return agent.unready().stream()
+                .flatMap(partition -> Stream.ofNullable(agent.duties().get(partition)))
                 .filter(duty -> duty.getWantedList().equals(List.of(self)))
-                .flatMap(duty -> replicas.find(duty.getPartition()).map(HeldReplica::replica).stream())
+                .flatMap(duty -> replicas.find(duty.getPartition()).stream())
+                .filter(held -> held.phase() == Standing.Phase.RESTORED)
+                .map(HeldReplica::replica)
                 .flatMap(replica -> replica.advice().map(text -> replica.group() + ": " + text).stream())
                 .findFirst();
     }

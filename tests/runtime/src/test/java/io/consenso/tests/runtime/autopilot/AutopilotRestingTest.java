@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
+import io.consenso.autopilot.ApprovedMembers;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.autopilot.proto.Inquiry;
@@ -25,6 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -93,6 +96,56 @@ class AutopilotRestingTest extends PilotedTest {
         // In each of 20 intervals, each of three nodes reads once, asks two peers and answers them.
         assertThat(simulation.network().sent() - before).isBetween(19L * 12, 21L * 12);
         assertThat(reads.get()).isBetween(19 * 3, 21 * 3);
+    }
+
+    /** As those of the partitions. */
+    private final class Announcing implements ApprovedMembers {
+        private Runnable onChange = () -> {};
+        private int reads;
+        private boolean fails;
+
+        @Override
+        public Map<PeerId, String> read() throws IOException {
+            reads++;
+            if (fails) {
+                throw new IOException("not now");
+            }
+            return source(n(1)).read();
+        }
+
+        @Override
+        public boolean approves(Set<PeerId> wanted, long membersIndex) {
+            return true;
+        }
+
+        @Override
+        public void onChange(Runnable task) {
+            onChange = task;
+        }
+    }
+
+    @Test
+    void aSourceThatAnnouncesItsChangesIsReadOnlyUntilItHasSettled() {
+        piloted(3, 1, 1, 2, 3);
+        Map<PeerId, Announcing> sources = new TreeMap<>();
+        cluster.autopilot(peer -> sources.computeIfAbsent(peer, first -> new Announcing()), peer -> pilotOptions);
+        boot(1, 2, 3);
+        awaitVoters(1, 2, 3);
+        awaitRest();
+        sources.values().forEach(source -> source.reads = 0);
+
+        run(20_000);
+
+        assertThat(sources.values()).allMatch(source -> source.reads == 0);
+        assertThat(advice(1)).isEmpty();
+        want(1, 2);
+        for (Announcing source : sources.values()) {
+            source.fails = true;
+            source.onChange.run();
+        }
+        run(5_000);
+        sources.values().forEach(source -> source.fails = false);
+        awaitVoters(1, 2);
     }
 
     @Test
