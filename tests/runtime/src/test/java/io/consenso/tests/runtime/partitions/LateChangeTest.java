@@ -70,6 +70,8 @@ class LateChangeTest extends PartitionedTest {
 
     private void assertReturnsCleanAndFirst(PeerId leaving) {
         isHeldUp = false;
+        // Until the removal has committed, the placement looks settled.
+        cluster.until(() -> !isRemoving(leaving));
         cluster.awaitSettled();
         assertThat(cluster.deletions()).contains(leaving + " " + cluster.group(0));
         assertThat(voters).containsOnly(3);
