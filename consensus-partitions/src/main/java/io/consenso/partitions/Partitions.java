@@ -16,7 +16,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
-import io.consenso.partitions.internal.node.Application;
+import io.consenso.partitions.internal.node.CheckedFactory;
 import io.consenso.partitions.internal.node.PartitionNode;
 import io.consenso.partitions.proto.Layout;
 import io.consenso.runtime.Node;
@@ -173,7 +173,7 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
         private String zone = "";
         private @Nullable EngineFactory<?> engine;
         private @Nullable StateMachineFactory machines;
-        private Optional<Application.Factory<ReplicaListener>> listeners = Optional.empty();
+        private Optional<CheckedFactory.Factory<ReplicaListener>> listeners = Optional.empty();
         private ReplicaOptions options = ReplicaOptions.defaults();
         private AutopilotOptions autopilots = AutopilotOptions.defaults();
         private Optional<Duration> moveFromSilentNodeAfter = Optional.empty();
@@ -304,11 +304,12 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
                     moveFromSilentNodeAfter,
                     drainTimeout);
             StateMachineFactory factory = required(machines, "stateMachine");
-            Application application = new Application(required(engine, "engine"), factory::create, listeners);
+            CheckedFactory checked =
+                    new CheckedFactory(settings, node.host(), required(engine, "engine"), factory::create, listeners);
             return new Partitions(
                     settings,
                     Surroundings.callOnPlatformThread(
-                            node.host(), () -> PartitionNode.start(settings, application, node, wanted)));
+                            node.host(), () -> PartitionNode.start(settings, checked, node, wanted)));
         }
 
         private static <T> T required(@Nullable T part, String name) {

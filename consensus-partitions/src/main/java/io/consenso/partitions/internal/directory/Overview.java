@@ -57,10 +57,6 @@ final class Overview {
         return IntStream.range(0, round.settings().count()).mapToObj(round.table()::row);
     }
 
-    private Set<String> having(Row row) {
-        return survey.of(row.getPartition()).keySet();
-    }
-
     private Stream<String> lost() {
         if (!round.isFounded() || (round.isPatient() && !round.hasHeardAll())) {
             return Stream.empty();
@@ -155,7 +151,7 @@ final class Overview {
         for (Row row : round.table().rows().values()) {
             if (round.isConfirmed(row)) {
                 Duty duty = duty(row, mayFound);
-                Stream.concat(row.getWantedList().stream(), having(row).stream())
+                Stream.concat(row.getWantedList().stream(), survey.of(row.getPartition()).keySet().stream())
                         .distinct()
                         .flatMap(node -> Stream.ofNullable(duties.get(node)))
                         .forEach(list -> list.add(duty));
@@ -199,12 +195,10 @@ final class Overview {
     }
 
     Picture picture() {
-        Picture known = picture;
-        if (known == null) {
-            known = draw();
-            picture = known;
+        if (picture == null) {
+            picture = draw();
         }
-        return known;
+        return picture;
     }
 
     private Picture draw() {

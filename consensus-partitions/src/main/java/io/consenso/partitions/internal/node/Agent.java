@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the replicas of this node follow its {@link Orders}, and keeps its {@link Inventory}. It works on a lane of its own,
@@ -111,10 +110,6 @@ final class Agent {
         wake();
     }
 
-    Assignment assignment() {
-        return orders.assignment();
-    }
-
     /** Stores the promise soon, unless the node has given one. */
     void promise(List<NodeEntry> founders) {
         orders.promise(founders);
@@ -141,7 +136,7 @@ final class Agent {
     /** Takes what another node has said about its replica. */
     void onLocated(Located answer) {
         int partition = answer.getPartition();
-        Duty duty = duties().get(partition);
+        Duty duty = orders.duties().get(partition);
         if (duty != null && !duty.getWantedList().contains(self) && Removals.excludes(answer, self)) {
             answers.merge(
                     partition, answer, (before, now) -> before.getHolding().getLeads() ? before : now);
@@ -149,24 +144,14 @@ final class Agent {
         }
     }
 
-    Inventory.Published published() {
-        return inventory.published();
+    /** Other threads only read it. */
+    Inventory inventory() {
+        return inventory;
     }
 
-    Set<Integer> unready() {
-        return inventory.unready();
-    }
-
-    Map<Integer, Duty> duties() {
-        return orders.duties();
-    }
-
-    Optional<String> missingCopy() {
-        return orders.missingCopy();
-    }
-
-    boolean hasAllCopies() {
-        return orders.hasAllCopies();
+    /** Other threads only read them. */
+    Orders orders() {
+        return orders;
     }
 
     /** Returns the first thing that keeps failing, with the remedy. */
@@ -244,16 +229,17 @@ final class Agent {
     }
 
     private boolean visit(int partition) throws IOException {
-        Duty duty = duties().get(partition);
+        Duty duty = orders.duties().get(partition);
         boolean isWanted = duty != null && duty.getWantedList().contains(self);
         if (!isWanted && !inventory.partitions().contains(partition)) {
             answers.remove(partition);
             return true;
         }
-        if (duty != null && mayFound(duty)) {
+        boolean mayFound = duty != null && mayFound(duty);
+        if (duty != null && mayFound) {
             abandonOtherFounders(partition, duty);
         }
-        Optional<HeldReplica> running = ensureRunning(partition, duty);
+        Optional<HeldReplica> running = ensureRunning(partition, mayFound);
         if (running.isEmpty()) {
             return false;
         }
@@ -283,8 +269,7 @@ final class Agent {
     }
 
     /** The permission of an autopilot to found is fixed, so a replica without a group restarts when that changes. */
-    private Optional<HeldReplica> ensureRunning(int partition, @Nullable Duty duty) throws IOException {
-        boolean mayFound = duty != null && mayFound(duty);
+    private Optional<HeldReplica> ensureRunning(int partition, boolean mayFound) throws IOException {
         Optional<HeldReplica> running = replicas.find(partition);
         boolean isOutdated = running.filter(held -> held.mayFound() != mayFound)
                 .map(HeldReplica::phase)
@@ -336,7 +321,7 @@ final class Agent {
         held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced));
         Holding.Builder holding =
                 held.describe(status).setFoundAtStart(store.foundAtStart().contains(partition));
-        Duty duty = duties().get(partition);
+        Duty duty = orders.duties().get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
                 && status.membership().isVoter(PeerId.of(self));
         held.setReadable(held.serves()

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Founds the directory, or continues it from a backup, on a node that follows none. Lane of the channel only.
@@ -47,7 +46,7 @@ final class Bootstrap {
 
     /** Adds what this node knows. */
     Hello.Builder describe(Hello.Builder hello) {
-        List<Holding> held = List.copyOf(agent.published().partitions());
+        List<Holding> held = List.copyOf(agent.inventory().published().partitions());
         Predicate<Holding> isDirectory = holding -> holding.getPartition() == Names.DIRECTORY;
         Predicate<Holding> isBackup = holding -> holding.getStage() == Holding.Stage.RESTORED;
         Predicate<Holding> hasGroup =
@@ -85,7 +84,7 @@ final class Bootstrap {
         SortedMap<String, Hello> all = new TreeMap<>(answers);
         all.put(self, own);
         if (own.getHoldsDirectory() && isDirectoryRestored()) {
-            return obstacle(list, all).orElseGet(() -> restore(list, all));
+            return obstacle(list, all).orElseGet(() -> restore(list));
         } else if (hasMetDirectory || own.getKnowsDirectory()) {
             return "the directory has no leader that this node can reach, so nothing moves. Start its nodes. If most of them"
                     + " are lost, recover or restore the group "
@@ -95,7 +94,7 @@ final class Bootstrap {
     }
 
     private boolean isDirectoryRestored() {
-        return agent.published().partitions().stream()
+        return agent.inventory().published().partitions().stream()
                 .anyMatch(held -> held.getPartition() == Names.DIRECTORY && held.getStage() == Holding.Stage.RESTORED);
     }
 
@@ -113,11 +112,11 @@ final class Bootstrap {
                                 + ", which may have data; start all wanted members"));
     }
 
-    private String restore(WantedList list, Map<String, Hello> all) {
-        List<String> others = all.keySet().stream()
-                .filter(node -> !node.equals(self))
-                .filter(node -> Stream.ofNullable(all.get(node))
-                        .anyMatch(hello -> hello.getHoldsDirectory() || hello.hasLeader()))
+    private String restore(WantedList list) {
+        List<String> others = answers.entrySet().stream()
+                .filter(node ->
+                        node.getValue().getHoldsDirectory() || node.getValue().hasLeader())
+                .map(Map.Entry::getKey)
                 .toList();
         String address = list.members().get(self);
         if (address == null) {

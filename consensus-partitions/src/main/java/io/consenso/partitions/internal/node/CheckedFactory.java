@@ -15,33 +15,46 @@ import java.util.List;
 import java.util.Optional;
 
 /** Calls the application's factories, and notices their mistakes. One thread at a time creates; any reads. */
-final class CheckedFactory {
+public final class CheckedFactory {
     private final Settings settings;
     private final Host host;
-    private final Application application;
+    private final EngineFactory<?> engine;
+    private final Factory<ReplicatedState> machines;
+    private final Optional<Factory<ReplicaListener>> listeners;
     private final List<WeakReference<ReplicatedState>> created = new ArrayList<>();
     private volatile Optional<Call> running = Optional.empty();
 
     private record Call(int partition, long beganNanos) {}
 
-    CheckedFactory(Settings settings, Host host, Application application) {
+    /** Creates a part of a replica. */
+    public interface Factory<T> {
+        T create(int partition) throws IOException;
+    }
+
+    public CheckedFactory(
+            Settings settings,
+            Host host,
+            EngineFactory<?> engine,
+            Factory<ReplicatedState> machines,
+            Optional<Factory<ReplicaListener>> listeners) {
         this.settings = settings;
         this.host = host;
-        this.application = application;
+        this.engine = engine;
+        this.machines = machines;
+        this.listeners = listeners;
     }
 
     EngineFactory<?> engine() {
-        return application.engine();
+        return engine;
     }
 
     Optional<ReplicaListener> listener(int partition) throws IOException {
-        Optional<Application.Factory<ReplicaListener>> factory = application.listeners();
-        return factory.isPresent() ? Optional.of(call(partition, factory.get())) : Optional.empty();
+        return listeners.isPresent() ? Optional.of(call(partition, listeners.get())) : Optional.empty();
     }
 
     /** Refuses an object that a replica has had, because the next one would apply its log on top of that state. */
     ReplicatedState machine(int partition) throws IOException {
-        ReplicatedState machine = call(partition, application.machines());
+        ReplicatedState machine = call(partition, machines);
         created.removeIf(earlier -> earlier.refersTo(null));
         if (machine == null || created.stream().anyMatch(earlier -> earlier.refersTo(machine))) {
             throw new IllegalStateException("the factory must return a new state machine in each call");
@@ -50,7 +63,7 @@ final class CheckedFactory {
         return machine;
     }
 
-    private <T> T call(int partition, Application.Factory<T> factory) throws IOException {
+    private <T> T call(int partition, Factory<T> factory) throws IOException {
         running = Optional.of(new Call(partition, host.nanoTime()));
         try {
             return factory.create(partition);

@@ -187,7 +187,7 @@ final class DirectoryLink {
         wakeDirectory();
         WantedList list = reader.get();
         knownLeader().ifPresent(this::report);
-        List<NodeEntry> directory = agent.assignment().getDirectoryList();
+        List<NodeEntry> directory = agent.orders().assignment().getDirectoryList();
         if (directory.isEmpty() || ++searches % BROADCAST_PERIOD == 0) {
             greet(list.members().keySet());
         }
@@ -216,7 +216,7 @@ final class DirectoryLink {
                 .setList(reader.get().digest())
                 .setFounded(record.getFounded())
                 .setFilled(record.getFilled())
-                .setHasAllCopies(agent.hasAllCopies());
+                .setHasAllCopies(agent.orders().hasAllCopies());
         return record.hasDirectory() ? state.setDirectory(record.getDirectory()) : state;
     }
 
@@ -248,8 +248,8 @@ final class DirectoryLink {
         if (!hello.getAnswer()) {
             Hello.Builder answer = hello().setAnswer(true)
                     .setAskedAtNanos(hello.getAskedAtNanos())
-                    .addAllRestored(
-                            others.restoredFor(from.value(), agent.duties().values()));
+                    .addAllRestored(others.restoredFor(
+                            from.value(), agent.orders().duties().values()));
             channel.send(from, Packet.newBuilder().setHello(answer));
         }
         judgeOthers();
@@ -263,7 +263,7 @@ final class DirectoryLink {
 
     private void report(PeerId to) {
         if (tried.add(to)) {
-            Inventory.Published own = agent.published();
+            Inventory.Published own = agent.inventory().published();
             Report.Builder report = Report.newBuilder()
                     .setSequence(++sequence)
                     .setTicket(last.getTicket())

@@ -60,8 +60,8 @@ final class HandOvers {
                                 || nowNanos - attempt.atNanos() > settings.patienceNanos()));
         Membership members = status.membership();
         // A new leader would have to begin the change of the members again.
-        boolean isAtRest = members.change().isEmpty()
-                && members.voters().stream().map(PeerId::value).toList().equals(duty.getWantedList());
+        boolean isAtRest =
+                members.change().isEmpty() && HeldReplica.ids(members.voters()).equals(duty.getWantedList());
         if (isAtRest && duty.getWantedList().contains(duty.getLeader()) && !attempts.containsKey(duty.getPartition())) {
             beginOrWait(duty, replica, nowNanos);
         }

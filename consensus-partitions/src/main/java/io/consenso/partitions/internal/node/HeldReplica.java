@@ -152,7 +152,11 @@ final class HeldReplica {
                 .toList();
     }
 
-    static boolean isCommitted(Status status) {
+    static List<String> ids(Collection<PeerId> nodes) {
+        return nodes.stream().map(PeerId::value).toList();
+    }
+
+    private static boolean isCommitted(Status status) {
         return status.membership().index() <= status.commitIndex();
     }
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.partitions.internal.node;
 
-import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.partitions.internal.base.Settings;
@@ -46,10 +45,7 @@ final class MoveWatch {
         // With other voters, the step has ended, and the directory does not know that yet.
         boolean leadsMove = status.role() == Role.LEADER
                 && !duty.getHoldersList().equals(duty.getWantedList())
-                && status.membership().voters().stream()
-                        .map(PeerId::value)
-                        .toList()
-                        .equals(duty.getHoldersList());
+                && HeldReplica.ids(status.membership().voters()).equals(duty.getHoldersList());
         return (!isHolder || leadsMove)
                 && nowNanos - progressAtNanos > patienceNanos * (fetch.isRestoring() ? RESTORE_FACTOR : 1);
     }

@@ -41,8 +41,8 @@ record NodeHealth(
 
     /** Returns why a backup that should continue does not. Its autopilot remembers the old group until a restart. */
     private Optional<String> ofBackup() {
-        return agent.unready().stream()
-                .flatMap(partition -> Stream.ofNullable(agent.duties().get(partition)))
+        return agent.inventory().unready().stream()
+                .flatMap(partition -> Stream.ofNullable(agent.orders().duties().get(partition)))
                 .filter(duty -> duty.getWantedList().equals(List.of(self)))
                 .flatMap(duty -> replicas.find(duty.getPartition()).stream())
                 .filter(held -> held.phase() == Standing.Phase.RESTORED)
@@ -62,7 +62,7 @@ record NodeHealth(
 
     /** Returns the health of the copies. */
     Health health() {
-        Map<Integer, Duty> duties = agent.duties();
+        Map<Integer, Duty> duties = agent.orders().duties();
         SortedMap<Integer, String> problems = new TreeMap<>();
         for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {
             int partition = each.getKey();
@@ -95,7 +95,9 @@ record NodeHealth(
 
     /** Rule 5: only a new disk needs the directory to become ready. */
     private Optional<String> missingCopy() {
-        return store.record().getFilled() && link.leader().isEmpty() ? Optional.empty() : agent.missingCopy();
+        return store.record().getFilled() && link.leader().isEmpty()
+                ? Optional.empty()
+                : agent.orders().missingCopy();
     }
 
     /** A copy that only moves here is not needed yet. */

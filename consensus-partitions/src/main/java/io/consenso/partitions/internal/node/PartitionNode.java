@@ -3,7 +3,6 @@
 package io.consenso.partitions.internal.node;
 
 import io.consenso.Bytes;
-import io.consenso.ConsensusException;
 import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.Health;
@@ -65,7 +64,7 @@ public final class PartitionNode {
     private Optional<String> logged = Optional.empty();
     private long adviceSinceNanos;
 
-    private PartitionNode(Settings settings, Application application, Node node, WantedMembers wanted)
+    private PartitionNode(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
             throws IOException {
         this.settings = settings;
         self = node.self().value();
@@ -73,7 +72,6 @@ public final class PartitionNode {
         host = node.host();
         access = new NodeAccess(node);
         store = new LocalStore(settings, access, node.self());
-        CheckedFactory factory = new CheckedFactory(settings, host, application);
         replicas = new LocalReplicas(settings, factory, node, access);
         channel = new Channel(
                 node.transport(), host.lane(settings.names().set() + "-partitions"), settings.names(), true);
@@ -95,9 +93,9 @@ public final class PartitionNode {
                 new Own());
     }
 
-    public static PartitionNode start(Settings settings, Application application, Node node, WantedMembers wanted)
+    public static PartitionNode start(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
             throws IOException {
-        PartitionNode started = new PartitionNode(settings, application, node, wanted);
+        PartitionNode started = new PartitionNode(settings, factory, node, wanted);
         try {
             // First the replicas: a node that answered before would seem to have no data.
             started.agent.start();
@@ -169,8 +167,8 @@ public final class PartitionNode {
     /** If the source fails, its last list counts. */
     private boolean isDrained() {
         Map<String, String> wanted = reader.get().members();
-        boolean isNeeded = !agent.published().partitions().isEmpty()
-                || agent.duties().values().stream()
+        boolean isNeeded = !agent.inventory().published().partitions().isEmpty()
+                || agent.orders().duties().values().stream()
                         .anyMatch(duty -> duty.getWantedList().contains(self))
                 || store.record().getPromisedList().stream()
                         .anyMatch(founder -> founder.getId().equals(self));
@@ -253,7 +251,7 @@ public final class PartitionNode {
         @Override
         public void consume(int partition, String consumer, FeedHandler<Bytes> handler) {
             if (isClosed) {
-                throw new ConsensusException.Halted("the partitions are closed in this process");
+                throw Router.closed();
             }
             agent.consume(partition, consumer, handler);
         }

@@ -8,6 +8,7 @@ import io.consenso.client.Client;
 import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.spi.Frame;
+import io.consenso.spi.Host;
 import java.util.Set;
 
 /** Shows the {@link Client} of a partition only the nodes that probably hold it, and lets it reach this process. */
@@ -16,13 +17,16 @@ final class HolderTransport extends ForwardingTransport {
     private final Locator.Search search;
     private final OwnReplicas own;
     private final Channel channel;
+    private final Host.Lane replies;
 
-    HolderTransport(Channel channel, String group, Locator.Search search, OwnReplicas own) {
+    /** @param replies carries the frames of the replica in this process to the client */
+    HolderTransport(Channel channel, String group, Locator.Search search, OwnReplicas own, Host.Lane replies) {
         super(channel.transport());
         this.channel = channel;
         this.group = group;
         this.search = search;
         this.own = own;
+        this.replies = replies;
     }
 
     /** A client asks for its peers whenever it looks for the leader. */
@@ -51,7 +55,7 @@ final class HolderTransport extends ForwardingTransport {
         super.subscribe(name, new Filtered(client));
         search.onLeft(client::onDisconnect);
         // The replica may hold a lock, and the client may run on the calling thread.
-        own.receive(group, frame -> search.handOver(() -> client.onFrame(self(), frame)));
+        own.receive(group, frame -> replies.defer(() -> client.onFrame(self(), frame)));
     }
 
     @Override

@@ -36,7 +36,6 @@ final class Locator {
 
     private final Channel channel;
     private final Host host;
-    private final Host.Lane replies;
     private final Map<Integer, Search> searches = new ConcurrentHashMap<>();
 
     /** A transport that was given only an address knows that node under a name of its own. */
@@ -49,11 +48,9 @@ final class Locator {
 
     private int turn;
 
-    /** @param replies carries the frames of the replicas in this process to their clients */
-    Locator(Channel channel, Host host, Host.Lane replies) {
+    Locator(Channel channel, Host host) {
         this.channel = channel;
         this.host = host;
-        this.replies = replies;
         lastHeard = channel.isNode() ? Optional.of(channel.transport().self()) : Optional.empty();
         turn = host.random().nextInt(1 << 20);
     }
@@ -135,11 +132,6 @@ final class Locator {
         /** Sets what is told when a node says that it has no replica. Any thread. */
         void onLeft(Consumer<PeerId> listener) {
             left = listener;
-        }
-
-        /** Runs a task that must not run on the calling thread. */
-        void handOver(Runnable task) {
-            replies.defer(task);
         }
 
         /** Begins an attempt, unless the last one was a moment ago. Any thread. */

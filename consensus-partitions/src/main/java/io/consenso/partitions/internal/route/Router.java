@@ -72,12 +72,12 @@ public final class Router implements Channel.Handler {
         followsNewHistories = channel.isNode();
         callbacks = surroundings.around(host.lane(channel.names().set() + "-callbacks"));
         replies = host.lightLane(channel.names().set() + "-replies");
-        locator = new Locator(channel, host, replies);
+        locator = new Locator(channel, host);
         layout = new AwaitedLayout(count, channel, locator, host, options, callbacks);
         placements = new PlacementQueries(channel, locator, host, options.requestTimeout(), callbacks);
     }
 
-    static ConsensusException closed() {
+    public static ConsensusException closed() {
         return new ConsensusException.Halted("the partitions are closed in this process");
     }
 
@@ -171,7 +171,7 @@ public final class Router implements Channel.Handler {
         return clients.computeIfAbsent(partition, first -> {
             String group = channel.names().group(partition, layout.count());
             Client client = Client.open(
-                    new HolderTransport(channel, group, locator.search(partition), own), group, options, host);
+                    new HolderTransport(channel, group, locator.search(partition), own, replies), group, options, host);
             return followsNewHistories ? client.followNewHistories() : client;
         });
     }
