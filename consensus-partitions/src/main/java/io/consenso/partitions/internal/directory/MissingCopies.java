@@ -4,6 +4,7 @@ package io.consenso.partitions.internal.directory;
 
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.proto.Holding;
+import io.consenso.partitions.proto.NodeEntry;
 import io.consenso.partitions.proto.Row;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides when a node that has started may become ready: when each copy that it has lost is replaced. So a rollout that waits
@@ -26,33 +28,42 @@ final class MissingCopies {
     private final Survey survey;
     private final Optional<Plan> plan;
     private final List<String> newDisks;
+    private final List<String> arrived;
     private final int agreedCopies;
-    private final Map<String, String> reasons = new HashMap<>();
 
-    MissingCopies(Round round, Optional<Plan> plan) {
+    /** Returns why nodes must wait, by node. Examines no row if all of them have had their answer. */
+    static Map<String, String> reasons(Round round, Optional<Plan> plan) {
+        Set<String> waiting = Set.copyOf(round.survey().nodesWhere(state -> !state.getHasAllCopies()));
+        return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan).reasons(waiting);
+    }
+
+    private MissingCopies(Round round, Optional<Plan> plan) {
         this.round = round;
         this.plan = plan;
         survey = round.survey();
-        newDisks = survey.nodes().entrySet().stream()
-                .filter(node -> !node.getValue().state().getFilled())
-                .map(Map.Entry::getKey)
+        newDisks = survey.nodesWhere(state -> !state.getFilled());
+        arrived = round.nodes().values().stream()
+                .filter(NodeEntry::getJoined)
+                .map(NodeEntry::getId)
                 .toList();
         agreedCopies = survey.nodes().values().stream()
                 .mapToInt(node -> node.state().getCopies())
                 .reduce(round.settings().copies(), Math::min);
+    }
+
+    private Map<String, String> reasons(Set<String> waiting) {
+        Map<String, String> reasons = new HashMap<>();
         boolean hasHeardAll = round.hasHeardAll();
         for (int partition = Names.DIRECTORY; partition < round.settings().count(); partition++) {
             Row row = round.table().row(partition);
             // A partition without any data has nothing to lose, and only its holders wait for a backup.
             if (!hasHeardAll || hasData(partition)) {
-                awaited(row).forEach(node -> reasons.computeIfAbsent(node, first -> reason(row, first)));
+                awaited(row).stream()
+                        .filter(waiting::contains)
+                        .forEach(node -> reasons.computeIfAbsent(node, first -> reason(row, first)));
             }
         }
-    }
-
-    /** Returns why the node must wait. */
-    Optional<String> of(String node) {
-        return Optional.ofNullable(reasons.get(node));
+        return reasons;
     }
 
     private boolean hasData(int partition) {
@@ -65,11 +76,8 @@ final class MissingCopies {
         }
         Set<String> nodes = new HashSet<>(row.getLostList());
         nodes.addAll(Table.without(row.getHoldersList(), survey.at(row.getPartition(), Holding.Stage.MEMBER)));
-        if (!isCurrent(row)) {
-            // The node may have become a voter before it lost its disk.
-            Table.joining(row).stream().filter(newDisks::contains).forEach(nodes::add);
-        }
-        if (row.getHoldersCount() + row.getLostCount() < copies(row)) {
+        newVoters(row).filter(newDisks::contains).forEach(nodes::add);
+        if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
             plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
                     .map(known -> Table.without(known.target(row.getPartition()), row.getHoldersList()))
@@ -78,11 +86,19 @@ final class MissingCopies {
         return nodes;
     }
 
-    private boolean isCurrent(Row row) {
-        return survey.leader(row)
-                .map(leader -> survey.of(row.getPartition()).get(leader))
-                .filter(leader -> leader.hasMembers() && leader.getMembers().getIndex() == row.getMembersIndex())
-                .isPresent();
+    /** Returns the nodes that may vote although the row lacks them. A step may have been taken back too late. */
+    private Stream<String> newVoters(Row row) {
+        return Stream.concat(
+                        survey.of(row.getPartition()).values().stream()
+                                .flatMap(copy -> copy.getNewVotersList().stream()),
+                        Table.joining(row).stream()
+                                .filter(any -> survey.leader(row).isEmpty()))
+                .filter(node -> !row.getHoldersList().contains(node));
+    }
+
+    /** Otherwise the number of copies is new, and the group cannot grow. */
+    private boolean hasNodesForAllCopies(Row row) {
+        return Table.holdersAnd(row, arrived).size() >= agreedCopies;
     }
 
     /** Returns how many copies the group can get. It does not grow for a node that has never come, or while nodes disagree. */

@@ -57,10 +57,6 @@ final class Overview {
         return IntStream.range(0, round.settings().count()).mapToObj(round.table()::row);
     }
 
-    private Set<String> having(Row row) {
-        return survey.of(row.getPartition()).keySet();
-    }
-
     private Stream<String> lost() {
         if (!round.isFounded() || (round.isPatient() && !round.hasHeardAll())) {
             return Stream.empty();
@@ -155,20 +151,20 @@ final class Overview {
         for (Row row : round.table().rows().values()) {
             if (round.isConfirmed(row)) {
                 Duty duty = duty(row, mayFound);
-                Stream.concat(row.getWantedList().stream(), having(row).stream())
+                Stream.concat(row.getWantedList().stream(), survey.of(row.getPartition()).keySet().stream())
                         .distinct()
                         .flatMap(node -> Stream.ofNullable(duties.get(node)))
                         .forEach(list -> list.add(duty));
             }
         }
         List<NodeEntry> directory = round.table().nodesOf(Names.DIRECTORY);
-        MissingCopies missing = new MissingCopies(round, plan);
+        Map<String, String> missing = MissingCopies.reasons(round, plan);
         Map<String, Assignment> assignments = new TreeMap<>();
         duties.forEach((node, own) -> assignments.put(
                 node,
                 Assignment.newBuilder()
                         .setFounded(round.table().header().getFounded())
-                        .setMissingCopy(missing.of(node).orElse(""))
+                        .setMissingCopy(missing.getOrDefault(node, ""))
                         .setRun(survey.run(node))
                         .addAllDuties(own)
                         .addAllNodes(own.stream()
@@ -199,12 +195,10 @@ final class Overview {
     }
 
     Picture picture() {
-        Picture known = picture;
-        if (known == null) {
-            known = draw();
-            picture = known;
+        if (picture == null) {
+            picture = draw();
         }
-        return known;
+        return picture;
     }
 
     private Picture draw() {

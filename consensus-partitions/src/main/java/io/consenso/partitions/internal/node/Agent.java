@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the replicas of this node follow its {@link Orders}, and keeps its {@link Inventory}. It works on a lane of its own,
@@ -111,10 +110,6 @@ final class Agent {
         wake();
     }
 
-    Assignment assignment() {
-        return orders.assignment();
-    }
-
     /** Stores the promise soon, unless the node has given one. */
     void promise(List<NodeEntry> founders) {
         orders.promise(founders);
@@ -141,7 +136,7 @@ final class Agent {
     /** Takes what another node has said about its replica. */
     void onLocated(Located answer) {
         int partition = answer.getPartition();
-        Duty duty = duties().get(partition);
+        Duty duty = orders.duties().get(partition);
         if (duty != null && !duty.getWantedList().contains(self) && Removals.excludes(answer, self)) {
             answers.merge(
                     partition, answer, (before, now) -> before.getHolding().getLeads() ? before : now);
@@ -149,16 +144,14 @@ final class Agent {
         }
     }
 
-    Inventory.Published published() {
-        return inventory.published();
+    /** Other threads only read it. */
+    Inventory inventory() {
+        return inventory;
     }
 
-    Map<Integer, Duty> duties() {
-        return orders.duties();
-    }
-
-    Optional<String> missingCopy() {
-        return orders.missingCopy();
+    /** Other threads only read them. */
+    Orders orders() {
+        return orders;
     }
 
     /** Returns the first thing that keeps failing, with the remedy. */
@@ -236,16 +229,17 @@ final class Agent {
     }
 
     private boolean visit(int partition) throws IOException {
-        Duty duty = duties().get(partition);
+        Duty duty = orders.duties().get(partition);
         boolean isWanted = duty != null && duty.getWantedList().contains(self);
         if (!isWanted && !inventory.partitions().contains(partition)) {
             answers.remove(partition);
             return true;
         }
-        if (duty != null && mayFound(duty)) {
+        boolean mayFound = duty != null && mayFound(duty);
+        if (duty != null && mayFound) {
             abandonOtherFounders(partition, duty);
         }
-        Optional<HeldReplica> running = ensureRunning(partition, duty);
+        Optional<HeldReplica> running = ensureRunning(partition, mayFound);
         if (running.isEmpty()) {
             return false;
         }
@@ -275,8 +269,7 @@ final class Agent {
     }
 
     /** The permission of an autopilot to found is fixed, so a replica without a group restarts when that changes. */
-    private Optional<HeldReplica> ensureRunning(int partition, @Nullable Duty duty) throws IOException {
-        boolean mayFound = duty != null && mayFound(duty);
+    private Optional<HeldReplica> ensureRunning(int partition, boolean mayFound) throws IOException {
         Optional<HeldReplica> running = replicas.find(partition);
         boolean isOutdated = running.filter(held -> held.mayFound() != mayFound)
                 .map(HeldReplica::phase)
@@ -287,7 +280,8 @@ final class Agent {
         }
         replicas.close(partition);
         // Only lower numbers count, so all founders of the lowest partition that is not ready start it.
-        if (starts >= STARTS_PER_INTERVAL_MAX || (mayFound && inventory.unreadyBelow(partition) >= FOUNDINGS_MAX)) {
+        if (starts >= STARTS_PER_INTERVAL_MAX
+                || (mayFound && inventory.unready().headSet(partition).size() >= FOUNDINGS_MAX)) {
             return Optional.empty();
         }
         starts++;
@@ -307,11 +301,15 @@ final class Agent {
     }
 
     private HeldReplica startReplica(int partition, boolean mayFound) throws IOException {
-        // A start that fails may leave data behind.
-        inventory.put(Holding.newBuilder().setPartition(partition).build());
-        HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
-        observe(partition, held, held.replica().status());
-        return held;
+        try {
+            HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
+            observe(partition, held, held.replica().status());
+            return held;
+        } catch (Throwable t) {
+            // The start may have left data behind.
+            inventory.put(Holding.newBuilder().setPartition(partition).build());
+            throw t;
+        }
     }
 
     /** Decides whether the replica serves, and notes it for the directory. Returns whether it is a ready member at rest. */
@@ -323,12 +321,16 @@ final class Agent {
         held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced));
         Holding.Builder holding =
                 held.describe(status).setFoundAtStart(store.foundAtStart().contains(partition));
-        Duty duty = duties().get(partition);
+        Duty duty = orders.duties().get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
                 && status.membership().isVoter(PeerId.of(self));
         held.setReadable(held.serves()
                 && isVoter
                 && (duty == null || duty.getWantedList().contains(self)));
+        if (holding.getStage() == Holding.Stage.MEMBER) {
+            holding.addAllNewVoters(
+                    held.newVoters(duty == null ? Duty.getDefaultInstance() : duty, status.membership()));
+        }
         if (duty != null && held.isForeignTo(duty)) {
             foreign.add(partition);
         } else {

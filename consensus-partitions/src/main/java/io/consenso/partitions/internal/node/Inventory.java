@@ -10,11 +10,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * What this node has of each partition, as it reports that to the directory. The lane of the agent changes it; any thread reads
@@ -22,10 +21,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 final class Inventory {
     private final long run;
-    private final SortedMap<Integer, Holding> holdings = new TreeMap<>();
-    private final SortedSet<Integer> unready = new TreeSet<>();
-    private final Set<Integer> changed = new TreeSet<>();
-    private final Map<Integer, Holding> shown = new ConcurrentSkipListMap<>();
+    private final Map<Integer, Holding> holdings = new ConcurrentSkipListMap<>();
+    private final SortedSet<Integer> unready = new ConcurrentSkipListSet<>();
+    private boolean hasChanged;
     private volatile Published published;
 
     /** @param partitions a view, which may be newer than the version; then a later version follows */
@@ -44,7 +42,7 @@ final class Inventory {
 
     Inventory(long run) {
         this.run = run;
-        published = new Published(run, run, Collections.unmodifiableCollection(shown.values()), "");
+        published = new Published(run, run, Collections.unmodifiableCollection(holdings.values()), "");
     }
 
     /** Returns the random number of this start of the node. */
@@ -60,14 +58,13 @@ final class Inventory {
         return holdings.keySet();
     }
 
-    int unreadyBelow(int partition) {
-        return unready.headSet(partition).size();
+    /** Returns a view of the partitions whose copies are not ready. Any thread. */
+    SortedSet<Integer> unready() {
+        return unready;
     }
 
     void put(Holding holding) {
-        if (!holding.equals(holdings.put(holding.getPartition(), holding))) {
-            changed.add(holding.getPartition());
-        }
+        hasChanged |= !holding.equals(holdings.put(holding.getPartition(), holding));
         if (holding.getReady()) {
             unready.remove(holding.getPartition());
         } else {
@@ -78,15 +75,14 @@ final class Inventory {
     void remove(int partition) {
         holdings.remove(partition);
         unready.remove(partition);
-        changed.add(partition);
+        hasChanged = true;
     }
 
-    /** Takes time only for what has changed, because it runs after each start of a replica. */
+    /** Makes the next report carry the changes so far. */
     void publish(String problem) {
         Published before = published;
-        if (!changed.isEmpty() || !problem.equals(before.problem())) {
-            changed.forEach(partition -> shown.compute(partition, (same, old) -> holdings.get(same)));
-            changed.clear();
+        if (hasChanged || !problem.equals(before.problem())) {
+            hasChanged = false;
             published = new Published(run, before.version() + 1, before.partitions(), problem);
         }
     }

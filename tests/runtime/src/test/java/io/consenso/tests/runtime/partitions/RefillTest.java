@@ -189,6 +189,35 @@ class RefillTest extends PartitionedTest {
         assertFirstNodeWaitsForTheFourth();
     }
 
+    /** The row has dropped the successor, but the partition can only go on with it. */
+    @Test
+    void theMoveToTheNodeIsTakenBackTooLate() {
+        isBroken = false;
+        foundWithBrokenFourthNode(1);
+        cluster.simulation
+                .network()
+                .filter((from, to, group, frame) -> group.equals(cluster.group(0)) && isRemovingFirstNode(group)
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+        cluster.want(2, 3, 4);
+        cluster.boot(4);
+        cluster.runUntil(() -> isRemovingFirstNode(cluster.group(0)));
+        cluster.want(1, 2, 3);
+        cluster.awaitPlacement(
+                placement -> placement.partitions().get(0).joining().isEmpty());
+
+        cluster.wipe(4);
+        cluster.boot(4);
+
+        for (int passed = 0; passed < 3_000; passed += 20) {
+            cluster.run(20);
+            assertThat(cluster.isReady(4)).as(cluster::describe).isFalse();
+        }
+        cluster.simulation.network().unfilter();
+        cluster.awaitReady(4);
+        cluster.awaitSettled();
+    }
+
     private boolean isRemovingFirstNode(String group) {
         return cluster.replicasOf(group)
                 .flatMap(replica -> replica.status().membership().change().stream())
@@ -367,6 +396,50 @@ class RefillTest extends PartitionedTest {
         cluster.boot(2);
         cluster.awaitPlacement(placement -> holders(placement).contains(List.of(n(2))));
         cluster.awaitReady(2);
+    }
+
+    private void restartWithCopies(int copies, int... nodes) {
+        cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(copies));
+        cluster.crash(nodes);
+        cluster.boot(nodes);
+        awaitAdvice(nodes[0], copies + " copies need " + copies + " nodes");
+    }
+
+    @Test
+    void allNodesWantMoreCopiesThanThereAreNodes() {
+        foundThreeZones();
+        restartWithCopies(5, 1, 2, 3);
+
+        replaceEachDisk();
+    }
+
+    /** Each node starts only when the one before it is ready. */
+    @Test
+    void theNodesForMoreCopiesComeOneAfterAnother() {
+        prepare(2);
+        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.found(1);
+        restartWithCopies(3, 1);
+        cluster.want(1, 2, 3);
+
+        cluster.boot(2);
+        cluster.awaitReady(2);
+        cluster.boot(3);
+
+        assertReadyOnlyWith(3, 3, 5_000);
+        cluster.awaitSettled();
+    }
+
+    @Test
+    void theNodeIsNotWantedAnyMoreAndItsSuccessorNeverComes() {
+        foundThreeZones();
+        wipeUntilRemoved(1);
+        cluster.want(2, 3, 4);
+        cluster.run(5_000);
+        cluster.wipe(1);
+        cluster.boot(1);
+
+        assertReadyOnlyWith(3, 1, 5_000);
     }
 
     @Test
