@@ -237,8 +237,8 @@ Deliver(message) ==
         ELSE /\ Visit({n \in nodes \ away : closing[n] = None}, LAMBDA n : message.content[n])
              /\ UNCHANGED said
 
-(* MissingCopies. A verdict counts only for the run of the node that has reported. A restart takes longer than a
-   report, so the other copies have named their new voters by then. *)
+(* MissingCopies. A verdict counts only for the run of the node that has reported. EarlierMoves covers a new voter
+   that the row still wants. A step takes longer to take back than a report, so then another copy has named the voter. *)
 HasReported(n) == said[n] = Holding(n)
 IsNamedAsLost(n) == n \in row.lost
 LacksItsCopy(n) == n \in Holders /\ said[n] # "data"

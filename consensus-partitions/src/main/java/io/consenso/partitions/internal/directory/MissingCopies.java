@@ -27,19 +27,21 @@ final class MissingCopies {
     private final Round round;
     private final Survey survey;
     private final Optional<Plan> plan;
+    private final EarlierMoves earlierMoves;
     private final List<String> newDisks;
     private final List<String> arrived;
     private final int agreedCopies;
 
     /** Returns why nodes must wait, by node. Examines no row if all of them have had their answer. */
-    static Map<String, String> reasons(Round round, Optional<Plan> plan) {
+    static Map<String, String> reasons(Round round, Optional<Plan> plan, EarlierMoves earlierMoves) {
         Set<String> waiting = Set.copyOf(round.survey().nodesWhere(state -> !state.getHasAllCopies()));
-        return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan).reasons(waiting);
+        return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan, earlierMoves).reasons(waiting);
     }
 
-    private MissingCopies(Round round, Optional<Plan> plan) {
+    private MissingCopies(Round round, Optional<Plan> plan, EarlierMoves earlierMoves) {
         this.round = round;
         this.plan = plan;
+        this.earlierMoves = earlierMoves;
         survey = round.survey();
         newDisks = survey.nodesWhere(state -> !state.getFilled());
         arrived = round.nodes().values().stream()
@@ -77,6 +79,9 @@ final class MissingCopies {
         Set<String> nodes = new HashSet<>(row.getLostList());
         nodes.addAll(Table.without(row.getHoldersList(), survey.at(row.getPartition(), Holding.Stage.MEMBER)));
         newVoters(row).filter(newDisks::contains).forEach(nodes::add);
+        newDisks.stream()
+                .filter(node -> earlierMoves.contains(survey.run(node), row))
+                .forEach(nodes::add);
         if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
             plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
@@ -88,11 +93,8 @@ final class MissingCopies {
 
     /** Returns the nodes that may vote although the row lacks them. A step may have been taken back too late. */
     private Stream<String> newVoters(Row row) {
-        return Stream.concat(
-                        survey.of(row.getPartition()).values().stream()
-                                .flatMap(copy -> copy.getNewVotersList().stream()),
-                        Table.joining(row).stream()
-                                .filter(any -> survey.leader(row).isEmpty()))
+        return survey.of(row.getPartition()).values().stream()
+                .flatMap(copy -> copy.getNewVotersList().stream())
                 .filter(node -> !row.getHoldersList().contains(node));
     }
 

@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.partitions;
 import static io.consenso.tests.runtime.partitions.PartitionedCluster.n;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing;
 import io.consenso.partitions.Placement;
@@ -216,6 +217,52 @@ class RefillTest extends PartitionedTest {
         cluster.simulation.network().unfilter();
         cluster.awaitReady(4);
         cluster.awaitSettled();
+    }
+
+    /** The last reports of the other copies still count, but they are older than the change. */
+    @Test
+    void theMoveToTheNodeEndsUnreported() {
+        prepare(1);
+        Placement before = cluster.found(1, 2, 3);
+        PeerId controller = before.directory().leader().orElseThrow();
+        PeerId leader = before.partitions().get(0).leader().orElseThrow();
+        assertThat(leader).isNotEqualTo(controller);
+        cluster.simulation.network().filter((from, to, group, frame) -> {
+            boolean tellsOfChange = to.equals(controller)
+                    && !from.equals(n(4))
+                    && (group.equals(cluster.group(0)) || group.endsWith("partitions/orders"))
+                    && membersOfFirstPartition().anyMatch(members -> members.contains(n(4)));
+            return tellsOfChange || (to.equals(n(4)) && group.equals(cluster.group(-1)))
+                    ? FrameFilter.Verdict.DROP
+                    : FrameFilter.Verdict.DELIVER;
+        });
+        cluster.want(PartitionedCluster.number(controller), PartitionedCluster.number(leader), 4);
+        cluster.boot(4);
+        cluster.runUntil(() -> membersOfFirstPartition().anyMatch(members -> members.isVoter(n(4))));
+
+        cluster.wipe(4);
+        cluster.boot(4);
+
+        for (int passed = 0; passed < 1_000; passed += 20) {
+            cluster.run(20);
+            assertThat(cluster.isReady(4)).as(cluster::describe).isFalse();
+        }
+        cluster.simulation.network().unfilter();
+        cluster.awaitSettled();
+    }
+
+    /** Only a move that the old disk may have begun makes a node wait. */
+    @Test
+    void aNewNodeIsReadyWhileItsMovesLast() {
+        foundWithBrokenFourthNode(2);
+        addFourthNode();
+        cluster.awaitReady(4);
+    }
+
+    private Stream<Membership> membersOfFirstPartition() {
+        return cluster.replicasOf(cluster.group(0))
+                .filter(replica -> replica.standing().phase() == Standing.Phase.MEMBER)
+                .map(replica -> replica.status().membership());
     }
 
     private boolean isRemovingFirstNode(String group) {
