@@ -68,7 +68,7 @@ final class OperationMutants {
                 new Mutant(
                                 "lease-covers-a-linearizable-query",
                                 "A linearizable query does not depend on a lease.",
-                                "io/consenso/runtime/Reads.java",
+                                "io/consenso/runtime/ReadRequests.java",
                                 "if (!batch.trustsLease()) { return false; }",
                                 "if (batch.trustsLease()) { return true; } else if (batch == asked.peekLast()) { return false; }")
                         .foundBy("ReplicaReadTest#onlyQueriesThatTrustTheLeaseAreAnsweredWithoutAQuorum"),

@@ -81,7 +81,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "late-read-grant-ignored",
                         "A query is answered even if the round trip is slow.",
-                        "Reads",
+                        "ReadRequests",
                         "while (!asked.isEmpty() && asked.element().id() <= grant.readId()) {",
                         "while (grant.readId() == nextId - 1 && !asked.isEmpty()) {",
                         "ReplicaReadTest#queriesAreAnsweredOnLinksSlowerThanTheTimeAfterWhichTheyAreAskedForAgain"),

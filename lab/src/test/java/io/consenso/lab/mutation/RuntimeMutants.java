@@ -173,13 +173,13 @@ final class RuntimeMutants {
                 mutant(
                         "read-rounds-share-an-id",
                         "Replies to different read rounds are not counted together.",
-                        "Reads",
+                        "ReadRequests",
                         "engine.read(nextId++);",
                         "engine.read(nextId);"),
                 mutant(
                         "read-older-than-allowed",
                         "A query of a bounded age needs a new read index if the last one is older.",
-                        "Reads",
+                        "ReadRequests",
                         "return age.compareTo(mode.ageMax().get()) < 0",
                         "return true",
                         "ReplicaReadTest#queriesThatMayBeOldShareARoundAndAreNeverOlder"));

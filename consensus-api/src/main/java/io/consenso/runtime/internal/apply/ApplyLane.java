@@ -22,7 +22,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.runtime.internal.request.CallbackTurns;
 import io.consenso.runtime.internal.request.LocalRequests;
-import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.internal.request.ReplyMemory;
 import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
@@ -283,7 +283,7 @@ public final class ApplyLane {
     }
 
     /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */
-    public void serve(long atIndex, List<Reads.Read> granted) {
+    public void serve(long atIndex, List<Read> granted) {
         tasks.handOver(() -> {
             queries.add(atIndex, granted);
             answerGranted();

@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.CallbackTurns;
 import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
@@ -43,10 +44,10 @@ final class QueryRunner {
     private final Runnable sliceEnded;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
     private final QuerySlices slices = new QuerySlices();
-    private final BiConsumer<Reads.Read, Bytes> completing = this::complete;
-    private final BiConsumer<Reads.Read, Throwable> failing = this::fail;
+    private final BiConsumer<Read, Bytes> completing = this::complete;
+    private final BiConsumer<Read, Throwable> failing = this::fail;
 
-    private record Granted(long atIndex, List<Reads.Read> queries) implements Comparable<Granted> {
+    private record Granted(long atIndex, List<Read> queries) implements Comparable<Granted> {
         @Override
         public int compareTo(Granted other) {
             return Long.compare(atIndex, other.atIndex);
@@ -78,7 +79,7 @@ final class QueryRunner {
         this.sliceEnded = sliceEnded;
     }
 
-    void add(long atIndex, List<Reads.Read> queries) {
+    void add(long atIndex, List<Read> queries) {
         granted.add(new Granted(atIndex, queries));
     }
 
@@ -89,7 +90,7 @@ final class QueryRunner {
     void serveUpTo(long appliedIndex) {
         CallbackTurns turns = requests.turns();
         while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {
-            List<Reads.Read> queries = granted.remove().queries();
+            List<Read> queries = granted.remove().queries();
             if (turns == null) {
                 requests.batch(() -> answerAll(queries, appliedIndex));
             } else {
@@ -101,7 +102,7 @@ final class QueryRunner {
         }
     }
 
-    private void answerAll(List<Reads.Read> queries, long appliedIndex) {
+    private void answerAll(List<Read> queries, long appliedIndex) {
         for (int i = 0; i < queries.size(); i++) {
             answer(queries.get(i), appliedIndex);
         }
@@ -131,7 +132,7 @@ final class QueryRunner {
         }
     }
 
-    private void answer(Reads.Read read, long appliedIndex) {
+    private void answer(Read read, long appliedIndex) {
         if (isEnding.getAsBoolean()) {
             refuse(read);
         } else if (read.future().isDone()) {
@@ -143,7 +144,7 @@ final class QueryRunner {
         }
     }
 
-    private void answerFromState(Reads.Read read) {
+    private void answerFromState(Read read) {
         reads.leave(read);
         Bytes reply;
         try {
@@ -155,7 +156,7 @@ final class QueryRunner {
         end(read, reply, lengthOf(reply), completing, null);
     }
 
-    private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
+    private void answerFromView(ParallelQueries lanes, Read read, long appliedIndex) {
         try {
             lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
         } catch (Throwable t) {
@@ -170,8 +171,7 @@ final class QueryRunner {
      *
      * @param lanes null if the apply lane calls
      */
-    private <T> void end(
-            Reads.Read read, T outcome, int bytes, BiConsumer<Reads.Read, T> ending, @Nullable ParallelQueries lanes) {
+    private <T> void end(Read read, T outcome, int bytes, BiConsumer<Read, T> ending, @Nullable ParallelQueries lanes) {
         CallbackTurns turns = requests.turns();
         if (turns == null || !read.isOfApplication()) {
             ending.accept(read, outcome);
@@ -187,22 +187,22 @@ final class QueryRunner {
         return reply == null ? 0 : reply.length();
     }
 
-    private void complete(Reads.Read read, Bytes reply) {
+    private void complete(Read read, Bytes reply) {
         if (!haltsForDisk(read)) {
             read.measure(requests.counts().queries(), host);
-            Surroundings.isolate(Reads.Read::complete, read, reply);
+            Surroundings.isolate(Read::complete, read, reply);
         }
     }
 
     /** A query changes nothing, so the state is valid whatever it has thrown. */
-    private void fail(Reads.Read read, Throwable thrown) {
+    private void fail(Read read, Throwable thrown) {
         if (!haltsForDisk(read)) {
             Surroundings.isolate(() -> read.fail(thrown));
         }
     }
 
     /** Returns whether the state has seen an error of its disk. If so, halts the replica and fails the query. */
-    private boolean haltsForDisk(Reads.Read read) {
+    private boolean haltsForDisk(Read read) {
         Optional<IOException> error = disk.flatMap(DiskState::diskError);
         if (error.isEmpty()) {
             return false;
@@ -216,10 +216,10 @@ final class QueryRunner {
 
     /** A query that runs beside the apply lane. */
     private final class ViewQuery implements ParallelQueries.Query {
-        private final Reads.Read read;
+        private final Read read;
         private final Views.Shared view;
 
-        ViewQuery(Reads.Read read, Views.Shared view) {
+        ViewQuery(Read read, Views.Shared view) {
             this.read = read;
             this.view = view;
         }
@@ -249,7 +249,7 @@ final class QueryRunner {
 
         @Override
         public boolean isOver(long nowNanos) {
-            return QueryRunner.isOver(read, nowNanos);
+            return read.isOver(nowNanos);
         }
 
         @Override
@@ -264,7 +264,7 @@ final class QueryRunner {
         }
     }
 
-    private void refuse(Reads.Read read) {
+    private void refuse(Read read) {
         reads.leave(read);
         callbacks.fail(read.future(), ReplicaContext.closedFault());
     }
@@ -274,18 +274,14 @@ final class QueryRunner {
         if (parallel != null) {
             parallel.dropLate(nowNanos);
         }
-        slices.take(read -> isOver(read, nowNanos)).forEach(reads::leave);
+        slices.take(read -> read.isOver(nowNanos)).forEach(reads::leave);
         granted.removeIf(waiting -> {
-            boolean isOver = waiting.queries().stream().allMatch(read -> isOver(read, nowNanos));
+            boolean isOver = waiting.queries().stream().allMatch(read -> read.isOver(nowNanos));
             if (isOver) {
                 waiting.queries().forEach(reads::leave);
             }
             return isOver;
         });
-    }
-
-    private static boolean isOver(Reads.Read read, long nowNanos) {
-        return read.isLate(nowNanos) || read.future().isDone();
     }
 
     void refuseAll() {

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.request.Read;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 final class QuerySlices {
     private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final ArrayDeque<Reads.Read> others = new ArrayDeque<>();
-    private final ArrayDeque<Reads.Read> renewing = new ArrayDeque<>();
+    private final ArrayDeque<Read> others = new ArrayDeque<>();
+    private final ArrayDeque<Read> renewing = new ArrayDeque<>();
     private long leftNanos = SLICE_NANOS;
     private boolean wasOther;
 
-    void add(List<Reads.Read> queries) {
-        for (Reads.Read read : queries) {
+    void add(List<Read> queries) {
+        for (Read read : queries) {
             (read.mayRenewLease() ? renewing : others).add(read);
         }
     }
@@ -33,7 +33,7 @@ final class QuerySlices {
         return leftNanos > 0 && !(others.isEmpty() && renewing.isEmpty());
     }
 
-    Reads.Read next() {
+    Read next() {
         wasOther = renewing.isEmpty() || (!wasOther && !others.isEmpty());
         return (wasOther ? others : renewing).remove();
     }
@@ -49,8 +49,8 @@ final class QuerySlices {
     }
 
     /** Removes and returns the queries that meet the condition. */
-    List<Reads.Read> take(Predicate<Reads.Read> condition) {
-        List<Reads.Read> taken = new ArrayList<>();
+    List<Read> take(Predicate<Read> condition) {
+        List<Read> taken = new ArrayList<>();
         others.removeIf(read -> condition.test(read) && taken.add(read));
         renewing.removeIf(read -> condition.test(read) && taken.add(read));
         return taken;

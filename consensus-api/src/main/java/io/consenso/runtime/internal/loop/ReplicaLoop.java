@@ -29,6 +29,7 @@ import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.SnapshotSupplier;
 import io.consenso.runtime.internal.request.Forwarder;
 import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
 import io.consenso.runtime.internal.snapshot.Snapshots;
@@ -362,7 +363,7 @@ public final class ReplicaLoop<M> {
             return;
         }
         for (Progress.ReadGrant grant : progress.reads()) {
-            List<Reads.Read> granted = reads.granted(grant);
+            List<Read> granted = reads.granted(grant);
             if (!granted.isEmpty()) {
                 apply.serve(grant.atIndex(), granted);
             }

@@ -21,6 +21,7 @@ import io.consenso.runtime.internal.node.VirtualCallers;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.request.HistoryQuery;
 import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.internal.request.Reads;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +82,7 @@ final class ReplicaReads {
             long now = context.host().nanoTime();
             long deadline =
                     mode.timeout().isPresent() ? now + mode.timeout().get().toNanos() : context.deadline(now);
-            Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, deadline);
+            Read read = new Read(query, mode.trustsLease(), remoteCheck, future, deadline);
             read.readWith(function);
             read.runAtBarrier(atBarrier);
             read.began(now, mode);
@@ -106,7 +107,7 @@ final class ReplicaReads {
                 .orElse(atIndex);
     }
 
-    private void submit(Reads.Read read, ReadMode mode, long nowNanos) {
+    private void submit(Read read, ReadMode mode, long nowNanos) {
         OptionalLong index = requests.reads().knownIndex(mode, nowNanos);
         if (index.isPresent()) {
             requests.queryLocally(read);

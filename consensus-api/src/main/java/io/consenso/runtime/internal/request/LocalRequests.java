@@ -163,13 +163,13 @@ public final class LocalRequests {
     }
 
     /** Submits a query that needs a read index. */
-    public void query(Reads.Read read) {
+    public void query(Read read) {
         requireRoom(read.isOfApplication());
         announce(reads.add(read, isBatch()));
     }
 
     /** Submits a query that needs no read index. The loop lane only checks its deadline. */
-    public void queryLocally(Reads.Read read) {
+    public void queryLocally(Read read) {
         requireRoom(read.isOfApplication());
         loop.accept(reads.addLocal(read) ? Wake.NOW : Wake.NONE);
     }

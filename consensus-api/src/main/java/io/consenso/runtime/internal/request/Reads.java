@@ -6,38 +6,24 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
-import io.consenso.ReplicatedState;
-import io.consenso.RequestFuture;
-import io.consenso.StateView;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.internal.metrics.SampledLatency;
-import io.consenso.internal.query.RunningQuery;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.request.LocalRequests.Wake;
-import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The queries that have no reply yet. Linearizable queries need a read index from the engine. All waiting queries share
- * one request, and the reply to a request also covers all earlier queries. A repeated request therefore does not
- * invalidate earlier ones, however slow the network is.
+ * The queries that have no reply yet. Limits them, and watches their deadlines. Linearizable queries need a read index,
+ * which {@link ReadRequests} gets from the engine.
  *
  * <p>Any thread adds queries, the apply lane answers them, and the loop lane does the rest. A query fails when its
  * deadline passes, wherever it waits.
- *
- * <p>After 500 ms without an answer, the replica sends another request with a new id. It accepts an answer to any of
- * the ids, because a link can be slower than that. After a refusal, it waits 20 ms.
  *
  * <p>At its deadline, a query fails with {@code NotLeader} if it has no read index yet, and with {@code Overloaded} if
  * the state machine has not reached it. Queries with {@code LOCAL} need no read index, and go directly to the apply
@@ -46,16 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class Reads {
     /** A query that only waits. The state machine does not see it. Compared by identity. */
     public static final Bytes BARRIER = Bytes.ofUtf8("barrier");
-
-    /** The future with one callback, and the other objects of a query. */
-    private static final int QUERY_COST_BYTES = 192;
-
-    private static final CompletableFuture<Bytes> DONE = CompletableFuture.completedFuture(Bytes.EMPTY);
-
-    private static final int BATCHES_MAX = 4;
-    private static final long GATHER_NANOS = Duration.ofMillis(50).toNanos();
-    private static final long ASK_AGAIN_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long REFUSED_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
     private final int countMax;
     private final Callbacks callbacks;
@@ -82,169 +58,8 @@ public final class Reads {
     private Optional<ConsensusException.Halted> closed = Optional.empty();
 
     // Loop lane only.
-    private List<Read> waiting = new ArrayList<>();
-    private final ArrayDeque<Batch> asked = new ArrayDeque<>();
-    private long nextId = 1;
-    private long askedAtNanos;
-    private boolean isRefused;
-    private long pausedUntilNanos = Long.MIN_VALUE;
-
-    /** The last read index. Written by the loop lane, read by any thread. */
-    private volatile Optional<Granted> newest = Optional.empty();
-
+    private final ReadRequests requests = new ReadRequests();
     private long sweepAtNanos = Long.MIN_VALUE;
-
-    /** A query and the future for its reply. */
-    public static final class Read {
-        private final Bytes query;
-        private @Nullable Function<StateView, Bytes> function;
-        private @Nullable Runnable atBarrier;
-        private final boolean trustsLease;
-        private final @Nullable Runnable remoteCheck;
-        private final long deadlineNanos;
-
-        /** Replaced by {@link #DONE} after it is done. Not volatile: a thread may see either, and fences are dear. */
-        private CompletableFuture<Bytes> future;
-
-        /** The thread that runs the callbacks of the future now. Not volatile, because it is only logged. */
-        private @Nullable Thread completer;
-
-        /** Guarded by the {@link Reads}. */
-        private boolean hasLeft;
-
-        private boolean isOverdue;
-        private long beganNanos;
-        private boolean hasOwnDeadline;
-        private boolean hasOwnIndex;
-        private boolean isSampled;
-
-        /**
-         * @param remoteCheck throws if the query should not run any more. A query that has one is limited by {@link
-         *     ClientServer}, and takes no place of a local query
-         */
-        public Read(
-                Bytes query,
-                boolean trustsLease,
-                @Nullable Runnable remoteCheck,
-                CompletableFuture<Bytes> future,
-                long deadlineNanos) {
-            this.query = query;
-            this.trustsLease = trustsLease;
-            this.remoteCheck = remoteCheck;
-            this.future = future;
-            this.deadlineNanos = deadlineNanos;
-        }
-
-        public CompletableFuture<Bytes> future() {
-            return future;
-        }
-
-        /** Completes the future, and forgets it: a query stays in memory until the next sweep, but its answer must not. */
-        public void complete(Bytes reply) {
-            completer = Thread.currentThread();
-            future.complete(reply);
-            completer = null;
-            future = DONE;
-        }
-
-        /** Does the same as {@link #complete} with a failure. */
-        public void fail(Throwable thrown) {
-            completer = Thread.currentThread();
-            future.completeExceptionally(thrown);
-            completer = null;
-            future = DONE;
-        }
-
-        /** Returns the answer of the state machine. Apply lane. */
-        public Bytes runOn(ReplicatedState machine) {
-            if (remoteCheck != null) {
-                remoteCheck.run();
-            }
-            if (atBarrier != null) {
-                atBarrier.run();
-            }
-            return isBarrier() ? Bytes.EMPTY : machine.query(query);
-        }
-
-        /** Lets a barrier run a task on the apply lane. Call it before the barrier is submitted. */
-        public void runAtBarrier(@Nullable Runnable task) {
-            atBarrier = task;
-        }
-
-        /** Lets a function read the view, in place of the query. Call it before the query is submitted. */
-        public void readWith(@Nullable Function<StateView, Bytes> reader) {
-            function = reader;
-        }
-
-        /** Notes when the query has arrived, and in which mode. Call it before it is submitted. */
-        public void began(long nowNanos, ReadMode mode) {
-            beganNanos = nowNanos;
-            hasOwnDeadline = mode.timeout().isPresent();
-            hasOwnIndex = mode.indexMin() > 0;
-        }
-
-        /** Records the latency of some of the queries. */
-        public void measure(SampledLatency latency, Host host) {
-            if (isSampled && !isBarrier()) {
-                latency.record(host.nanoTime() - beganNanos);
-            }
-        }
-
-        /** Returns the answer of a view. */
-        public Bytes runOn(StateView view) {
-            if (remoteCheck != null) {
-                remoteCheck.run();
-            }
-            Function<StateView, Bytes> reader = function;
-            if (reader == null) {
-                return RunningQuery.run(future, () -> view.query(query));
-            }
-            // A function may have effects, such as an export. Only a deadline that it has asked for ends it.
-            return hasOwnDeadline ? RunningQuery.run(future, () -> reader.apply(view)) : reader.apply(view);
-        }
-
-        /** Returns whether its future can have callbacks of the application. */
-        public boolean isOfApplication() {
-            return !isRemote() && !RequestFuture.isOfLibrary(future);
-        }
-
-        /** Returns whether it looks like the query for events that a remote holder needs to renew its lease. */
-        public boolean mayRenewLease() {
-            return isRemote() && hasOwnIndex;
-        }
-
-        private boolean isRemote() {
-            return remoteCheck != null;
-        }
-
-        private long cost() {
-            return (long) query.length() + QUERY_COST_BYTES;
-        }
-
-        @SuppressWarnings("ReferenceEquality") // an application may send the same bytes
-        public boolean isBarrier() {
-            return query == BARRIER;
-        }
-
-        public boolean isLate(long nowNanos) {
-            return deadlineNanos - nowNanos <= 0;
-        }
-    }
-
-    /** The queries that were first requested with this id. */
-    private record Batch(long id, long askedAtNanos, List<Read> reads) {
-        boolean trustsLease() {
-            for (Read read : reads) {
-                if (!read.trustsLease) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
-
-    /** The state at this index contains every command whose future had completed before the given time. */
-    private record Granted(long index, long askedAtNanos) {}
 
     Reads(int countMax, MemoryBudget budget, Callbacks callbacks) {
         this.countMax = countMax;
@@ -256,18 +71,7 @@ public final class Reads {
 
     /** Returns the index at which a query may be answered, or empty if the query needs a new read index. */
     public OptionalLong knownIndex(ReadMode mode, long nowNanos) {
-        if (mode.ageMax().isEmpty()) {
-            return OptionalLong.of(mode.indexMin());
-        }
-        Optional<Granted> last = newest;
-        if (last.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        Duration age = Duration.ofNanos(nowNanos - last.get().askedAtNanos());
-        // A command that completed in the same nanosecond may be missing, so an equal age is not sufficient.
-        return age.compareTo(mode.ageMax().get()) < 0
-                ? OptionalLong.of(last.get().index())
-                : OptionalLong.empty();
+        return requests.knownIndex(mode, nowNanos);
     }
 
     /**
@@ -357,7 +161,7 @@ public final class Reads {
         if (isWatched) {
             synchronized (this) {
                 // A sweep may remove a query from the unanswered ones before a run has taken it.
-                if (unanswered.isEmpty() && arrived.isEmpty() && waiting.isEmpty() && asked.isEmpty()) {
+                if (unanswered.isEmpty() && arrived.isEmpty() && requests.isEmpty()) {
                     isWatched = false;
                 }
             }
@@ -367,8 +171,8 @@ public final class Reads {
 
     /** Returns when the next query expires or needs a request for its read index, or {@link Long#MAX_VALUE}. */
     synchronized long dueAt() {
-        if (isRefused || !waiting.isEmpty()) {
-            return askedAtNanos;
+        if (requests.mustAsk()) {
+            return requests.askedAtNanos();
         }
         return unanswered.isEmpty() ? Long.MAX_VALUE : firstDeadlineNanos;
     }
@@ -377,7 +181,7 @@ public final class Reads {
     public void take() {
         if (isWatched) {
             synchronized (this) {
-                waiting.addAll(arrived);
+                requests.add(arrived);
                 arrived.clear();
             }
         }
@@ -389,61 +193,23 @@ public final class Reads {
      * @param hasSpace whether the engine may write to the log to renew its lease
      */
     public void ask(Engine<?> engine, boolean hasSpace, long nowNanos) {
-        if (!isWatched || nowNanos < pausedUntilNanos || !isDue(nowNanos - askedAtNanos)) {
-            return;
+        if (isWatched) {
+            requests.ask(engine, hasSpace, nowNanos);
         }
-        if (!waiting.isEmpty()) {
-            asked.add(new Batch(nextId, nowNanos, waiting));
-            waiting = new ArrayList<>();
-        }
-        isRefused = false;
-        askedAtNanos = nowNanos;
-        // The grant also covers the earlier requests.
-        if (hasSpace && trustsLease()) {
-            engine.readByLease(nextId++);
-        } else {
-            engine.read(nextId++);
-        }
-    }
-
-    private boolean trustsLease() {
-        for (Batch batch : asked) {
-            if (!batch.trustsLease()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean isDue(long sinceAskedNanos) {
-        if (waiting.isEmpty()) {
-            return !asked.isEmpty() && (isRefused || sinceAskedNanos >= ASK_AGAIN_NANOS);
-        }
-        return asked.size() < BATCHES_MAX || sinceAskedNanos >= GATHER_NANOS;
     }
 
     /** Returns the queries that may be answered at the granted index. */
     public List<Read> granted(Progress.ReadGrant grant) {
-        List<Read> granted = new ArrayList<>();
-        while (!asked.isEmpty() && asked.element().id() <= grant.readId()) {
-            Batch batch = asked.remove();
-            granted.addAll(batch.reads());
-            if (!batch.trustsLease()) {
-                newest = Optional.of(new Granted(grant.atIndex(), batch.askedAtNanos()));
-            }
-        }
+        List<Read> granted = requests.granted(grant);
         if (!granted.isEmpty()) {
             announcement.answered(granted.size());
         }
         return granted;
     }
 
-    /** Handles a refused request. Requests a read index again after a pause, unless a newer request is in progress. */
+    /** Handles a refused request for a read index. */
     public void refused(long readId, long nowNanos) {
-        if (readId == nextId - 1) {
-            isRefused = true;
-            pausedUntilNanos = nowNanos + REFUSED_PAUSE_NANOS;
-        }
+        requests.refused(readId, nowNanos);
     }
 
     /**
@@ -458,9 +224,7 @@ public final class Reads {
         if (!isWatched) {
             return false;
         }
-        expire(waiting, nowNanos, leader);
-        asked.forEach(batch -> expire(batch.reads(), nowNanos, leader));
-        asked.removeIf(batch -> batch.reads().isEmpty());
+        expireWithoutIndex(nowNanos, leader);
         List<Read> late;
         boolean hasCancelled;
         synchronized (this) {
@@ -482,7 +246,7 @@ public final class Reads {
         int kept = 0;
         for (int i = 0; i < unanswered.size(); i++) {
             Read read = unanswered.get(i);
-            boolean isDone = read.future.isDone();
+            boolean isDone = read.future().isDone();
             hasCancelled |= isDone && !read.hasLeft;
             if (!isDone || (!read.hasLeft && !read.isLate(nowNanos))) {
                 noteDeadline(read, kept == 0);
@@ -509,15 +273,10 @@ public final class Reads {
                 : reads.stream().filter(read -> read.isLate(nowNanos)).toList();
     }
 
-    private void expire(List<Read> reads, long nowNanos, Optional<PeerId> leader) {
-        List<Read> late = late(reads, nowNanos);
-        reads.removeIf(read -> {
-            boolean isOver = read.isLate(nowNanos) || read.future.isDone();
-            if (isOver) {
-                leave(read);
-            }
-            return isOver;
-        });
+    private void expireWithoutIndex(long nowNanos, Optional<PeerId> leader) {
+        List<Read> over = requests.remove(read -> read.isOver(nowNanos));
+        over.forEach(this::leave);
+        List<Read> late = late(over, nowNanos);
         if (!late.isEmpty()) {
             fail(late, new ConsensusException.NotLeader("no leader confirmed the query before its deadline", leader));
         }
@@ -537,10 +296,7 @@ public final class Reads {
             arrived.forEach(this::leave);
             arrived.clear();
         }
-        waiting.forEach(this::leave);
-        waiting.clear();
-        asked.forEach(batch -> batch.reads().forEach(this::leave));
-        asked.clear();
+        requests.remove(read -> true).forEach(this::leave);
         fail(all, reason);
     }
 

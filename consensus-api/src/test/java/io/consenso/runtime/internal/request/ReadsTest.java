@@ -25,7 +25,7 @@ final class ReadsTest {
 
         // The query arrives after the run has taken the new ones.
         reads.take();
-        Reads.Read late = read(0);
+        Read late = read(0);
         assertThat(reads.add(late, false)).isEqualTo(Wake.NOW);
         late.future().cancel(false);
         reads.expire(SECOND, Optional.empty());
@@ -40,7 +40,7 @@ final class ReadsTest {
         assertThat(reads.count()).isEqualTo(1);
     }
 
-    private static Reads.Read read(long deadlineNanos) {
-        return new Reads.Read(Bytes.EMPTY, false, null, new CompletableFuture<>(), deadlineNanos);
+    private static Read read(long deadlineNanos) {
+        return new Read(Bytes.EMPTY, false, null, new CompletableFuture<>(), deadlineNanos);
     }
 }
