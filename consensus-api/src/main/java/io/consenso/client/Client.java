@@ -17,6 +17,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.Version;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
@@ -197,8 +198,9 @@ public final class Client implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
-        ClientQuery.Builder request =
-                ClientQuery.newBuilder().setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()));
+        ClientQuery.Builder request = ClientQuery.newBuilder()
+                .setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()))
+                .setRenewsLease(LibraryCalls.isRenewal(query));
         if (mode.trustsLease()) {
             request.setLease(true);
         } else if (mode.ageMax().isPresent()) {

@@ -38,7 +38,10 @@ public final class LibraryCalls {
         }
     }
 
-    /** Does the same for a small request on which a lease depends. If a queue is full, it gets a {@link RenewalReserve}. */
+    /**
+     * Does the same for a small request on which a lease depends. If a queue is full, it gets a {@link RenewalReserve}. The
+     * query of a remote client also passes the other queries on the replica.
+     */
     public static <T> CompletableFuture<T> renew(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
         return renewing(request, () -> make(() -> call.apply(request)));
     }

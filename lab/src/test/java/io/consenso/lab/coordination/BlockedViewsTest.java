@@ -50,6 +50,7 @@ class BlockedViewsTest {
     private final SimulatedNode member = cluster.node(cluster.awaitLeader(LIMIT));
     private final Replica replica = cluster.replica(member.peer()).orElseThrow();
     private int blocked;
+    private boolean doAllBlock;
 
     private final class Viewable extends ForwardingState implements ViewableState {
         Viewable() {
@@ -59,7 +60,7 @@ class BlockedViewsTest {
         @Override
         public StateView view(long index) {
             return query -> {
-                if (query.equals(BLOCKING)) {
+                if (doAllBlock || query.equals(BLOCKING)) {
                     block();
                 }
                 return machine.query(query);
@@ -80,17 +81,18 @@ class BlockedViewsTest {
         assertIsKept(held);
     }
 
-    @Test
-    void queriesThatBlockCostNoGrantOfTheMember() {
-        Grant held = cluster.await(acquireOnMember(), LIMIT);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void queriesThatBlockCostNoGrant(boolean isRemote) {
+        Grant held = cluster.await(isRemote ? acquireRemotely() : acquireOnMember(), LIMIT);
         queryOnAllLanes(BLOCKING);
         assertIsKept(held);
     }
 
     @Test
-    void queriesThatBlockEndTheGrantOfARemoteClientBeforeTheNextBegins() {
+    void aRenewalThatBlocksEndsTheGrantOfARemoteClientBeforeTheNextBegins() {
         Grant held = cluster.await(acquireRemotely(), LIMIT);
-        queryOnAllLanes(BLOCKING);
+        doAllBlock = true;
         CompletableFuture<Boolean> wasHeldTwice = acquireOnMember().thenApply(next -> held.isHeld());
         assertThat(cluster.await(wasHeldTwice, LIMIT)).isFalse();
         simulation.run(Duration.ofMillis(10));

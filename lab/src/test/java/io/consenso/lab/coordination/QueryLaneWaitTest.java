@@ -100,6 +100,21 @@ class QueryLaneWaitTest {
         assertAllAreAnswered();
     }
 
+    /** A holder of release 0.3 renews with such a query. */
+    @Test
+    void theWaitsDoNotDelayAnOrdinaryQueryOfARemoteClient() {
+        SimulatedNode remote = cluster.node(PeerId.of("remote"));
+        remote.start();
+        simulation.run(Duration.ofMillis(1));
+        query(500, ReadMode.LOCAL, takes(Duration.ofMillis(4)));
+        CompletableFuture<Bytes> reply =
+                remote.call(() -> Client.open(remote.transport(), "default", ClientOptions.defaults(), remote.host())
+                        .query(Bytes.EMPTY, ReadMode.atLeast(1)));
+        simulation.run(Duration.ofMillis(100));
+        assertThat(reply).isCompleted();
+        assertThat(computed).isLessThan(250);
+    }
+
     @Test
     @Tag("long")
     void aLongQueueOfQuickCallbacksCostsNoAnswer() {

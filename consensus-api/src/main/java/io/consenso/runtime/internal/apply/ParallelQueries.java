@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParallelQueries {
     private final ReplicaContext context;
-    private final Views views;
+    private final String label;
+    private final int lanesMax;
 
     // Guarded by this.
-    private final ArrayDeque<Query> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Query> waiting = new ArrayDeque<>(0);
     private final List<Host.Lane> lanes = new ArrayList<>();
-    private final ArrayDeque<Host.Lane> idle = new ArrayDeque<>();
+    private final ArrayDeque<Host.Lane> idle = new ArrayDeque<>(0);
 
     /** Whether a lane was woken that has not taken a query yet. It wakes the next one if there are more. */
     private boolean isStarting;
@@ -32,7 +33,8 @@ final class ParallelQueries {
 
     /** A query with its view. Exactly one of {@link #run} and {@link #drop} is called. */
     interface Query {
-        void run();
+        /** Returns whether the lane has then waited for callbacks. */
+        boolean run();
 
         /** Returns whether its future can have callbacks of the application. */
         boolean isOfApplication();
@@ -42,14 +44,11 @@ final class ParallelQueries {
         void drop();
     }
 
-    ParallelQueries(ReplicaContext context, Views views) {
+    /** @param label stands between the name of the replica and the number in the name of a lane */
+    ParallelQueries(ReplicaContext context, String label, int lanesMax) {
         this.context = context;
-        this.views = views;
-    }
-
-    /** Returns a view of the current state for a query, which must release it. Apply lane. */
-    Views.Shared acquireView(long index) {
-        return views.acquire(index);
+        this.label = label;
+        this.lanesMax = lanesMax;
     }
 
     void submit(Query query) {
@@ -68,8 +67,8 @@ final class ParallelQueries {
         if (isStarting || waiting.isEmpty()) {
             return;
         }
-        if (idle.isEmpty() && lanes.size() < context.options().parallelQueriesMax()) {
-            Host.Lane another = context.host().lane(context.name() + "-query-" + (lanes.size() + 1));
+        if (idle.isEmpty() && lanes.size() < lanesMax) {
+            Host.Lane another = context.host().lane(context.name() + label + (lanes.size() + 1));
             lanes.add(another);
             idle.push(another);
         }
@@ -82,7 +81,9 @@ final class ParallelQueries {
 
     private void work(Host.Lane lane) {
         for (Query query = next(lane, true); query != null; query = next(lane, false)) {
-            query.run();
+            if (query.run()) {
+                letOthersPass();
+            }
         }
     }
 
@@ -97,10 +98,11 @@ final class ParallelQueries {
     }
 
     /**
-     * Moves the queries of remote clients and of the library to the front. Call it when a lane has waited for callbacks. The
-     * queries of the application then run only as fast as those, and a remote holder needs a query to renew its lease.
+     * Moves the queries of remote clients and of the library to the front, so that they do not wait for callbacks. After a lane
+     * has waited, the queries of the application run only as fast as those. A client of release 0.3 depends on this, because
+     * it does not mark its renewals.
      */
-    synchronized void letOthersPass() {
+    private synchronized void letOthersPass() {
         if (hasNewOthers) {
             hasNewOthers = false;
             ArrayDeque<Query> others = new ArrayDeque<>();
@@ -130,9 +132,8 @@ final class ParallelQueries {
         dropped.forEach(Query::drop);
     }
 
-    /** Stops, and waits for the running queries. */
+    /** Waits for the running queries. Call {@link #stop} first. */
     void close() {
-        stop();
         List<Host.Lane> all;
         synchronized (this) {
             all = List.copyOf(lanes);

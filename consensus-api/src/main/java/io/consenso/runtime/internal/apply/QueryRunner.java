@@ -33,7 +33,7 @@ final class QueryRunner {
     private final Optional<DiskState> disk;
 
     /** Null if the state machine has no views. */
-    private final @Nullable ParallelQueries parallel;
+    private final @Nullable ViewLanes parallel;
 
     private final LocalRequests requests;
     private final Reads reads;
@@ -54,6 +54,21 @@ final class QueryRunner {
         }
     }
 
+    /** @param renewals has a lane of its own, because slow queries may keep all the others busy */
+    private record ViewLanes(Views views, ParallelQueries ordinary, ParallelQueries renewals) {
+        static ViewLanes of(ReplicaContext context, Views views) {
+            return new ViewLanes(
+                    views,
+                    new ParallelQueries(context, "-query-", context.options().parallelQueriesMax()),
+                    new ParallelQueries(context, "-renewal-", 1));
+        }
+
+        void forEach(Consumer<ParallelQueries> action) {
+            action.accept(ordinary);
+            action.accept(renewals);
+        }
+    }
+
     /**
      * @param isEnding whether the state machine must not be called any more
      * @param fault halts the replica, on any thread
@@ -69,7 +84,7 @@ final class QueryRunner {
             Runnable sliceEnded) {
         this.machine = machine;
         disk = machine.feature(DiskState.class);
-        parallel = views.map(all -> new ParallelQueries(context, all)).orElse(null);
+        parallel = views.map(all -> ViewLanes.of(context, all)).orElse(null);
         this.requests = requests;
         reads = requests.reads();
         host = context.node().host();
@@ -113,8 +128,9 @@ final class QueryRunner {
         while (slices.hasNext()) {
             turns.runIfDue();
             long start = host.nanoTime();
-            answer(slices.next(), appliedIndex);
-            if (slices.spend(host.nanoTime() - start)) {
+            Read read = slices.next();
+            answer(read, appliedIndex);
+            if (slices.spend(read, host.nanoTime() - start)) {
                 sliceEnded.run();
             }
         }
@@ -150,36 +166,43 @@ final class QueryRunner {
         try {
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            end(read, t, 0, failing, null);
+            endOnApplyLane(read, t, 0, failing);
             return;
         }
-        end(read, reply, lengthOf(reply), completing, null);
+        endOnApplyLane(read, reply, lengthOf(reply), completing);
     }
 
-    private void answerFromView(ParallelQueries lanes, Read read, long appliedIndex) {
+    private void answerFromView(ViewLanes lanes, Read read, long appliedIndex) {
         try {
-            lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
+            ViewQuery query = new ViewQuery(read, lanes.views().acquire(appliedIndex));
+            (read.renewsLease() ? lanes.renewals() : lanes.ordinary()).submit(query);
         } catch (Throwable t) {
             reads.leave(read);
-            end(read, t, 0, failing, null);
+            endOnApplyLane(read, t, 0, failing);
         }
     }
 
     /**
      * Ends a query. If the replica renews leases, keeps callbacks off the calling lane, because the holders need it. Otherwise
      * allocates nothing.
-     *
-     * @param lanes null if the apply lane calls
      */
-    private <T> void end(Read read, T outcome, int bytes, BiConsumer<Read, T> ending, @Nullable ParallelQueries lanes) {
+    private <T> void endOnApplyLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
         CallbackTurns turns = requests.turns();
-        if (turns == null || !read.isOfApplication()) {
-            ending.accept(read, outcome);
-        } else if (lanes == null) {
+        if (turns != null && read.isOfApplication()) {
             turns.addAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
-        } else if (turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome))) {
-            lanes.letOthersPass();
+        } else {
+            ending.accept(read, outcome);
         }
+    }
+
+    /** Does the same for the query of a view. Returns whether the lane has waited for callbacks. */
+    private <T> boolean endOnQueryLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
+        CallbackTurns turns = requests.turns();
+        if (turns != null && read.isOfApplication()) {
+            return turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
+        }
+        ending.accept(read, outcome);
+        return false;
     }
 
     /** A state machine may return null by mistake. */
@@ -225,7 +248,7 @@ final class QueryRunner {
         }
 
         @Override
-        public void run() {
+        public boolean run() {
             reads.leave(read);
             Bytes reply;
             try {
@@ -236,10 +259,9 @@ final class QueryRunner {
                     view.release();
                 }
             } catch (Throwable t) {
-                end(read, t, 0, failing, parallel);
-                return;
+                return endOnQueryLane(read, t, 0, failing);
             }
-            end(read, reply, lengthOf(reply), completing, parallel);
+            return endOnQueryLane(read, reply, lengthOf(reply), completing);
         }
 
         @Override
@@ -272,7 +294,7 @@ final class QueryRunner {
     /** Removes queries whose deadline passed while they waited for their index. */
     void dropLate(long nowNanos) {
         if (parallel != null) {
-            parallel.dropLate(nowNanos);
+            parallel.forEach(lanes -> lanes.dropLate(nowNanos));
         }
         slices.take(read -> read.isOver(nowNanos)).forEach(reads::leave);
         granted.removeIf(waiting -> {
@@ -289,14 +311,15 @@ final class QueryRunner {
         granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
         granted.clear();
         if (parallel != null) {
-            parallel.stop();
+            parallel.forEach(ParallelQueries::stop);
         }
     }
 
     /** Waits for the queries that run beside the apply lane. Any thread. */
     void close() {
         if (parallel != null) {
-            parallel.close();
+            parallel.forEach(ParallelQueries::stop);
+            parallel.forEach(ParallelQueries::close);
         }
     }
 }

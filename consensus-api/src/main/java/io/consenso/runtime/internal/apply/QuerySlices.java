@@ -11,8 +11,9 @@ import java.util.function.Predicate;
 
 /**
  * The queries whose index is applied, on a replica that renews leases. After each slice of 50 ms, they let the other
- * work of the lane pass, so that a burst does not delay a renewal. A remote holder also needs a query to renew its
- * lease. Such queries take turns with the others, because the replica cannot be sure which they are. Apply lane only.
+ * work of the lane pass, so that a burst does not delay a command. Apply lane only.
+ *
+ * <p>Queries that renew a lease go first. When they are a slice ahead of the others that wait, both get equal time.
  */
 final class QuerySlices {
     private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
@@ -20,11 +21,13 @@ final class QuerySlices {
     private final ArrayDeque<Read> others = new ArrayDeque<>();
     private final ArrayDeque<Read> renewing = new ArrayDeque<>();
     private long leftNanos = SLICE_NANOS;
-    private boolean wasOther;
+
+    /** How much longer the renewals have run than the queries that waited for them. */
+    private long aheadNanos;
 
     void add(List<Read> queries) {
         for (Read read : queries) {
-            (read.mayRenewLease() ? renewing : others).add(read);
+            (read.renewsLease() ? renewing : others).add(read);
         }
     }
 
@@ -34,12 +37,12 @@ final class QuerySlices {
     }
 
     Read next() {
-        wasOther = renewing.isEmpty() || (!wasOther && !others.isEmpty());
-        return (wasOther ? others : renewing).remove();
+        return (renewing.isEmpty() || (aheadNanos >= SLICE_NANOS && !others.isEmpty()) ? others : renewing).remove();
     }
 
     /** Counts the time of a query. Returns whether that ends the slice. */
-    boolean spend(long nanos) {
+    boolean spend(Read read, long nanos) {
+        aheadNanos = others.isEmpty() ? 0 : Math.max(0, aheadNanos + (read.renewsLease() ? nanos : -nanos));
         leftNanos -= nanos;
         return leftNanos <= 0;
     }

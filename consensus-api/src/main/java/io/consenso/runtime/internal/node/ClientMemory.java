@@ -12,9 +12,8 @@ import java.util.Optional;
 
 /**
  * Draws the requests of a node's remote clients from the budget. The first small requests of a client have an account
- * of their own, so that other clients cannot displace them. Its commands have another one than its queries. All further
- * requests share the account of their group, so that one group cannot displace the others, however many clients it has.
- * Thread-safe.
+ * of their own for each {@link Kind}, so that other clients cannot displace them. All further requests share the account of
+ * their group, so that one group cannot displace the others, however many clients it has. Thread-safe.
  */
 public final class ClientMemory {
     private final MemoryBudget budget;
@@ -22,7 +21,15 @@ public final class ClientMemory {
     /** The clients that hold memory. Guarded by this. */
     private final Map<Owner, Account> clients = new HashMap<>();
 
-    private record Owner(PeerId client, boolean isCommands) {}
+    /** The kinds of requests that cannot displace each other. */
+    public enum Kind {
+        COMMANDS,
+        RENEWALS,
+        /** All other queries and calls. */
+        CALLS
+    }
+
+    private record Owner(PeerId client, Kind kind) {}
 
     ClientMemory(MemoryBudget budget) {
         this.budget = budget;
@@ -32,17 +39,9 @@ public final class ClientMemory {
         return budget.open(Use.CLIENT_REQUESTS);
     }
 
-    /** Takes memory for commands, if there is room. Returns what releases it, which must run exactly once. */
-    public Optional<Runnable> tryAcquireForCommands(PeerId client, Account group, long bytes) {
-        return tryAcquire(new Owner(client, true), group, bytes);
-    }
-
-    /** Does the same as {@link #tryAcquireForCommands} for a query or another call. */
-    public Optional<Runnable> tryAcquireForCall(PeerId client, Account group, long bytes) {
-        return tryAcquire(new Owner(client, false), group, bytes);
-    }
-
-    private synchronized Optional<Runnable> tryAcquire(Owner client, Account group, long bytes) {
+    /** Takes memory, if there is room. Returns what releases it, which must run exactly once. */
+    public synchronized Optional<Runnable> tryAcquire(PeerId peer, Kind kind, Account group, long bytes) {
+        Owner client = new Owner(peer, kind);
         Account known = clients.get(client);
         Account own = known == null ? budget.open(Use.CLIENT_REQUESTS) : known;
         if (own.heldBytes() + bytes > MemoryBudget.MODEST_BYTES) {

@@ -14,8 +14,10 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.loop.Ordering;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Admission;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.snapshot.SnapshotServer;
 import io.consenso.runtime.internal.wire.ClientFrame;
@@ -48,6 +50,8 @@ public final class ClientServer implements Transport.Receiver {
 
     /** The commands of a client wait at most this long in the transport, where they delay clients of other groups. */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+    private static final Read.Remote RENEWAL = new Read.Remote(() -> {}, true);
 
     private final ReplicaContext context;
     private final ServedReplica replica;
@@ -136,7 +140,9 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     private Optional<Runnable> acquire(PeerId client, long bytes) {
-        return context.node().clientMemory().tryAcquireForCommands(client, memory, bytes + Ordering.BLOCK_COST_BYTES);
+        return context.node()
+                .clientMemory()
+                .tryAcquire(client, Kind.COMMANDS, memory, bytes + Ordering.BLOCK_COST_BYTES);
     }
 
     @Override
@@ -307,12 +313,14 @@ public final class ClientServer implements Transport.Receiver {
     @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
     private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame) {
         ClientQuery query = frame.request().getQuery();
-        Runnable check = () -> room.requireForQuery(client);
+        // The length of the answers to other queries says nothing about that of a renewal.
+        Read.Remote remote =
+                query.getRenewsLease() ? RENEWAL : new Read.Remote(() -> room.requireForQuery(client), false);
         if (query.getTimeoutNanos() == 0) {
-            return replica.query(frame.query(), mode(query), check);
+            return replica.query(frame.query(), mode(query), remote);
         }
         ReadMode mode = mode(query).withTimeout(Duration.ofNanos(query.getTimeoutNanos()));
-        CompletableFuture<Bytes> answer = replica.query(frame.query(), mode, check);
+        CompletableFuture<Bytes> answer = replica.query(frame.query(), mode, remote);
         timedQueries.put(answer, client);
         return answer.whenComplete((value, failure) -> timedQueries.remove(answer));
     }

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.wire.ClientFrame;
@@ -41,6 +42,9 @@ final class RemoteCalls {
     private final ArrayDeque<Id> finished = new ArrayDeque<>();
     private final CallLimit queries;
 
+    /** Separate from the other queries, which must not cost a client its lease. */
+    private final CallLimit renewals;
+
     /** Separate from the queries, so that an administrator can reach a replica on which many of them wait. */
     private final CallLimit adminCalls;
 
@@ -63,6 +67,7 @@ final class RemoteCalls {
         this.memory = memory;
         ReplicaOptions options = context.options();
         queries = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
+        renewals = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
         adminCalls = new CallLimit(ADMIN_CALLS_MAX, options.pendingBytesMax());
         feedCalls = new CallLimit(FEED_CALLS_MAX, options.pendingBytesMax());
     }
@@ -109,7 +114,7 @@ final class RemoteCalls {
     }
 
     private boolean admit(Id id, Call call, ClientRequest request, int frameBytes) {
-        CallLimit limit = request.hasQuery() ? queries : request.hasFeed() ? feedCalls : adminCalls;
+        CallLimit limit = limitOf(request);
         if (!limit.tryAcquire(frameBytes)) {
             return refuse(id, request, false);
         }
@@ -117,7 +122,8 @@ final class RemoteCalls {
                 Math.max(0, request.getReadSnapshot().getBytesMax()),
                 context.options().snapshotChunkBytes());
         long bytes = (long) frameBytes + request.getSerializedSize() + chunkBytes + CALL_COST_BYTES;
-        Optional<Runnable> release = context.node().clientMemory().tryAcquireForCall(id.client(), memory, bytes);
+        Kind kind = request.getQuery().getRenewsLease() ? Kind.RENEWALS : Kind.CALLS;
+        Optional<Runnable> release = context.node().clientMemory().tryAcquire(id.client(), kind, memory, bytes);
         if (release.isEmpty()) {
             limit.release(frameBytes);
             return refuse(id, request, request.hasQuery() && !isClosed);
@@ -130,6 +136,13 @@ final class RemoteCalls {
             call.ended().complete(true);
         }
         return true;
+    }
+
+    private CallLimit limitOf(ClientRequest request) {
+        if (request.hasQuery()) {
+            return request.getQuery().getRenewsLease() ? renewals : queries;
+        }
+        return request.hasFeed() ? feedCalls : adminCalls;
     }
 
     /** A change gets no refusal, because a repetition that is under way may still be executed. */

@@ -14,6 +14,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.runtime.internal.feed.FeedPage;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ConsumerReport;
 import java.util.List;
@@ -27,9 +28,9 @@ public interface ServedReplica {
     /**
      * Runs a query.
      *
-     * @param remoteCheck throws if the query should not run any more; null for a query of this process
+     * @param remote null for a query of this process
      */
-    CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck);
+    CompletableFuture<Bytes> query(Bytes query, ReadMode mode, Read.@Nullable Remote remote);
 
     CompletableFuture<SnapshotMeta> checkpoint();
 

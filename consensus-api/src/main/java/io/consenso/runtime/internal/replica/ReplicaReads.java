@@ -57,18 +57,18 @@ final class ReplicaReads {
     /**
      * Submits a query.
      *
-     * @param remoteCheck see {@link ServedReplica#query}
+     * @param remote see {@link ServedReplica#query}
      * @param function reads a view in place of the query; may be null
      */
     CompletableFuture<Bytes> query(
-            Bytes query, ReadMode mode, @Nullable Runnable remoteCheck, @Nullable Function<StateView, Bytes> function) {
-        return query(query, mode, remoteCheck, function, null);
+            Bytes query, ReadMode mode, Read.@Nullable Remote remote, @Nullable Function<StateView, Bytes> function) {
+        return query(query, mode, remote, function, null);
     }
 
     private CompletableFuture<Bytes> query(
             Bytes query,
             ReadMode mode,
-            @Nullable Runnable remoteCheck,
+            Read.@Nullable Remote remote,
             @Nullable Function<StateView, Bytes> function,
             @Nullable Runnable atBarrier) {
         CompletableFuture<Bytes> future = requests.newFuture();
@@ -77,16 +77,16 @@ final class ReplicaReads {
             if (mode.history().isPresent()) {
                 long began = context.host().nanoTime();
                 return new HistoryQuery(context.identity(), mode.history().get(), query)
-                        .run(bytes -> query(bytes, atIndex(mode, began), remoteCheck, function, atBarrier));
+                        .run(bytes -> query(bytes, atIndex(mode, began), remote, function, atBarrier));
             }
             long now = context.host().nanoTime();
             long deadline =
                     mode.timeout().isPresent() ? now + mode.timeout().get().toNanos() : context.deadline(now);
-            Read read = new Read(query, mode.trustsLease(), remoteCheck, future, deadline);
+            Read read = new Read(query, mode.trustsLease(), remote, future, deadline);
             read.readWith(function);
             read.runAtBarrier(atBarrier);
             read.began(now, mode);
-            if (remoteCheck != null || virtualCallers.tryEnter()) {
+            if (remote != null || virtualCallers.tryEnter()) {
                 submit(read, mode, now);
             } else {
                 virtualCallers.add(query.length(), future, () -> submit(read, mode, now));

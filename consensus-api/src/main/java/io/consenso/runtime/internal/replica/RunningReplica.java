@@ -35,6 +35,7 @@ import io.consenso.runtime.internal.member.StorageReplacement;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -143,8 +144,8 @@ public final class RunningReplica implements ServedReplica {
     }
 
     @Override
-    public CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck) {
-        return reads.query(query, mode, remoteCheck, null);
+    public CompletableFuture<Bytes> query(Bytes query, ReadMode mode, Read.@Nullable Remote remote) {
+        return reads.query(query, mode, remote, null);
     }
 
     /** Runs a function on a view of the state. */

@@ -25,7 +25,7 @@ public final class Read {
     private @Nullable Function<StateView, Bytes> function;
     private @Nullable Runnable atBarrier;
     final boolean trustsLease;
-    private final @Nullable Runnable remoteCheck;
+    private final @Nullable Remote remote;
     final long deadlineNanos;
 
     /** Replaced by {@link #DONE} after it is done. Not volatile: a thread may see either, and fences are dear. */
@@ -42,21 +42,25 @@ public final class Read {
 
     private long beganNanos;
     private boolean hasOwnDeadline;
-    private boolean hasOwnIndex;
 
     /**
-     * @param remoteCheck throws if the query should not run any more. A query that has one is limited by {@link
-     *     ClientServer}, and takes no place of a local query
+     * What is special about the query of a remote client. The server for clients limits such queries, so they take no place
+     * of a local one.
+     *
+     * @param check throws if the query should not run any more
      */
+    public record Remote(Runnable check, boolean renewsLease) {}
+
+    /** @param remote null for a query of this process */
     public Read(
             Bytes query,
             boolean trustsLease,
-            @Nullable Runnable remoteCheck,
+            @Nullable Remote remote,
             CompletableFuture<Bytes> future,
             long deadlineNanos) {
         this.query = query;
         this.trustsLease = trustsLease;
-        this.remoteCheck = remoteCheck;
+        this.remote = remote;
         this.future = future;
         this.deadlineNanos = deadlineNanos;
     }
@@ -83,8 +87,8 @@ public final class Read {
 
     /** Returns the answer of the state machine. Apply lane. */
     public Bytes runOn(ReplicatedState machine) {
-        if (remoteCheck != null) {
-            remoteCheck.run();
+        if (remote != null) {
+            remote.check().run();
         }
         if (atBarrier != null) {
             atBarrier.run();
@@ -106,7 +110,6 @@ public final class Read {
     public void began(long nowNanos, ReadMode mode) {
         beganNanos = nowNanos;
         hasOwnDeadline = mode.timeout().isPresent();
-        hasOwnIndex = mode.indexMin() > 0;
     }
 
     /** Records the latency of some of the queries. */
@@ -118,8 +121,8 @@ public final class Read {
 
     /** Returns the answer of a view. */
     public Bytes runOn(StateView view) {
-        if (remoteCheck != null) {
-            remoteCheck.run();
+        if (remote != null) {
+            remote.check().run();
         }
         Function<StateView, Bytes> reader = function;
         if (reader == null) {
@@ -134,13 +137,13 @@ public final class Read {
         return !isRemote() && !RequestFuture.isOfLibrary(future);
     }
 
-    /** Returns whether it looks like the query for events that a remote holder needs to renew its lease. */
-    public boolean mayRenewLease() {
-        return isRemote() && hasOwnIndex;
+    /** Returns whether a remote client has said that its lease depends on the answer. */
+    public boolean renewsLease() {
+        return remote != null && remote.renewsLease();
     }
 
     boolean isRemote() {
-        return remoteCheck != null;
+        return remote != null;
     }
 
     long cost() {

@@ -1,0 +1,215 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.StateView;
+import io.consenso.ViewableState;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.coordination.service.Coordination;
+import io.consenso.coordination.service.CoordinationMachine;
+import io.consenso.coordination.service.CoordinationOptions;
+import io.consenso.coordination.service.Grant;
+import io.consenso.examples.Protocol;
+import io.consenso.forwarding.ForwardingState;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.runtime.NodeOptions;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the query with which a remote holder renews its lease, beside queries of the application. */
+class RenewalQueryTest {
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LEASE = Duration.ofSeconds(1);
+    private static final Bytes SLOW = Bytes.ofUtf8("slow");
+    private static final int LANES = 2;
+
+    /** A query for this index waits until its deadline. */
+    private static final ReadMode NEVER = ReadMode.atLeast(1_000_000);
+
+    private final Simulation simulation = new Simulation(1);
+    private final CoordinationMachine machine = new CoordinationMachine();
+    private final ReplicaOptions.Builder options =
+            ReplicaOptions.builder().servesClients(true).parallelQueriesMax(LANES);
+    private final NodeOptions.Builder nodeOptions = NodeOptions.builder();
+    private Duration queryTime = Duration.ofMillis(10);
+    private SimulatedCluster<Slow> cluster;
+    private SimulatedNode member;
+    private Replica replica;
+
+    private class Slow extends ForwardingState {
+        Slow() {
+            super(machine);
+        }
+
+        @Override
+        protected Bytes query(Bytes query, UnaryOperator<Bytes> wrapped) {
+            return answer(query);
+        }
+    }
+
+    private final class Viewable extends Slow implements ViewableState {
+        @Override
+        public StateView view(long index) {
+            return RenewalQueryTest.this::answer;
+        }
+
+        @Override
+        protected Bytes query(Bytes query, UnaryOperator<Bytes> wrapped) {
+            throw new UnsupportedOperationException("only the views answer");
+        }
+    }
+
+    private record Remote(SimulatedNode node, Client client) {}
+
+    @AfterEach
+    void close() {
+        simulation.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 2_500})
+    void slowQueriesOnViewsCostNoLock(int millis) {
+        start(new Viewable());
+        Grant held = acquire(connect("holder"));
+        queryTime = Duration.ofMillis(millis);
+        var burst = burst(member, LANES * 2_500 / millis, () -> replica.query(SLOW));
+        assertOutlast(List.of(held), burst);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBurstOfQueriesWithAnIndexCostsNoLock(boolean isOwnBurst) {
+        start(new Slow());
+        Remote holder = connect("holder");
+        Remote reader = isOwnBurst ? holder : connect("reader");
+        Grant held = acquire(holder);
+        var burst = burst(reader.node(), 250, () -> reader.client().query(SLOW, ReadMode.atLeast(1)));
+        assertOutlast(List.of(held), burst);
+    }
+
+    @Test
+    void theRenewalsOfManyHoldersPassTogether() {
+        start(new Slow());
+        List<Grant> held = IntStream.range(0, 12)
+                .mapToObj(i -> acquire(connect("holder" + i)))
+                .toList();
+        queryTime = Duration.ofMillis(100);
+        assertOutlast(held, burst(member, 25, () -> replica.query(SLOW)));
+    }
+
+    @Test
+    void aFullQueueOfRemoteQueriesCostsNoLock() {
+        options.pendingMax(8, 16 << 20);
+        start(new Slow());
+        Remote reader = connect("reader");
+        var unused = burst(reader.node(), 20, () -> reader.client().query(SLOW, NEVER));
+        simulation.run(Duration.ofMillis(100));
+        assertOutlast(List.of(acquire(connect("holder"))), List.of());
+    }
+
+    @Test
+    void queriesOfTheHolderThatUseUpTheMemoryCostNoLock() {
+        nodeOptions.memoryBytesMax(1_000_000);
+        start(new Slow());
+        Remote holder = connect("holder");
+        Grant held = acquire(holder);
+        var burst = burst(holder.node(), 500, () -> holder.client().query(SLOW, NEVER));
+        simulation.run(Duration.ofMillis(100));
+        assertThat(burst).anyMatch(CompletableFuture::isCompletedExceptionally);
+        holder.node().run(() -> press(holder));
+        assertOutlast(List.of(held), List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void renewalsStarveNeitherCommandsNorOtherQueries(boolean hasViews) {
+        start(hasViews ? new Viewable() : new Slow());
+        Remote flooding = connect("flooding");
+        var renewals = burst(flooding.node(), 200, () -> LibraryCalls.renew(SLOW, flooding.client()::query));
+        simulation.run(Duration.ofMillis(100));
+        var queries = burst(member, 20, () -> replica.query(SLOW));
+        var command = member.call(() -> replica.propose(Bytes.EMPTY));
+        simulation.run(Duration.ofMillis(200));
+        assertThat(command).isCompleted();
+        simulation.run(Duration.ofMillis(300));
+        assertThat(queries).allMatch(CompletableFuture::isDone);
+        assertThat(renewals.get(199)).isNotDone();
+        assertOutlast(List.of(), renewals);
+    }
+
+    /** Repeats a refused query at once, so that it takes any room that becomes free. */
+    private void press(Remote remote) {
+        var unused = remote.client().query(SLOW, NEVER).whenComplete((reply, failure) -> press(remote));
+    }
+
+    private Bytes answer(Bytes query) {
+        if (!query.equals(SLOW)) {
+            return machine.query(query);
+        }
+        member.takes(queryTime);
+        return Bytes.EMPTY;
+    }
+
+    private void start(Slow state) {
+        cluster = SimulatedCluster.of(simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, () -> state)
+                .options(options.build())
+                .nodeOptions(nodeOptions.build())
+                .start();
+        member = cluster.node(cluster.awaitLeader(LIMIT));
+        replica = cluster.replica(member.peer()).orElseThrow();
+    }
+
+    private Remote connect(String name) {
+        SimulatedNode node = cluster.node(PeerId.of(name));
+        node.start();
+        simulation.run(Duration.ofMillis(1));
+        return cluster.await(
+                node.call(() -> CompletableFuture.completedFuture(new Remote(
+                        node, Client.open(node.transport(), "default", ClientOptions.defaults(), node.host())))),
+                LIMIT);
+    }
+
+    private Grant acquire(Remote remote) {
+        SimulatedNode node = remote.node();
+        CoordinationOptions lease = CoordinationOptions.of(node.peer()).withLease(LEASE);
+        return cluster.await(
+                node.call(() -> Coordination.on(remote.client(), lease, node.host())
+                        .lock(node.peer().value())
+                        .acquire(LEASE)),
+                LIMIT);
+    }
+
+    private List<CompletableFuture<Bytes>> burst(
+            SimulatedNode node, int count, Supplier<CompletableFuture<Bytes>> query) {
+        return cluster.await(
+                node.call(() -> CompletableFuture.completedFuture(
+                        Stream.generate(query).limit(count).toList())),
+                LIMIT);
+    }
+
+    private void assertOutlast(List<Grant> held, List<CompletableFuture<Bytes>> burst) {
+        simulation.run(LEASE.multipliedBy(3));
+        assertThat(held).as("lost grants").noneMatch(grant -> grant.lost().isDone());
+        assertThat(burst).allSatisfy(answer -> assertThat(answer).isCompletedWithValue(Bytes.EMPTY));
+    }
+}
