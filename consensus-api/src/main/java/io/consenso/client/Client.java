@@ -263,6 +263,16 @@ public final class Client implements GroupCalls, AutoCloseable {
         return identity().map(used -> new GroupPosition(used, index())).orElse(GroupPosition.ZERO);
     }
 
+    /**
+     * Returns the {@code requestTimeout} of the options.
+     *
+     * @hidden Only the coordination service needs it.
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that Javadoc allows the tag "hidden" on methods
+    public Duration requestTimeout() {
+        return options.requestTimeout();
+    }
+
     String group() {
         return group;
     }

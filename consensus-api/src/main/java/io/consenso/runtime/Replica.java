@@ -36,6 +36,7 @@ import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -287,6 +288,15 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /** Returns the name of the group. */
     public String group() {
         return group;
+    }
+
+    /**
+     * Returns the {@code requestTimeout} of the options.
+     *
+     * @hidden Only the coordination service needs it.
+     */
+    public Duration requestTimeout() {
+        return running.requestTimeout();
     }
 
     /** Returns whether this replica is a member, or how far it is from that. This is cheap. */

@@ -44,8 +44,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe. Futures complete and listeners are called one at a time, and never delay a keep-alive. If one of them
  * holds up others for 100 ms, those continue on another thread. The calls of one listener stay in order. While 256
  * of them block, new requests fail with {@code Overloaded}. While the answers that wait for callbacks fill a twelfth of the
- * heap, further reads wait for room, and later requests may pass them. Without room for ten seconds, a read fails with
- * {@code Overloaded}.
+ * heap, further reads wait for room, and later requests may pass them. A read that finds none within the {@code
+ * requestTimeout} of the replica or the remote client fails with {@code Overloaded}.
  */
 public final class Coordination implements AutoCloseable {
     private final CoordinationClient client;

@@ -78,7 +78,7 @@ final class CoordinationClient implements MachineObserver {
         this.host = host;
         lane = Surroundings.capture().around(host.lane("coordination"));
         callbacks = new CallbackLanes("coordination", host);
-        answers = new WaitingAnswers(callbacks, host, WaitingAnswers.BYTES_MAX);
+        answers = new WaitingAnswers(callbacks, host, WaitingAnswers.BYTES_MAX, group.requestTimeout());
         id = newId(host);
         lease = new Lease(host, options.lease().toNanos());
         outage = new Outage(host, lease.lastingNanos());
@@ -256,7 +256,7 @@ final class CoordinationClient implements MachineObserver {
 
     /** Queries the current state. Any thread may call this. */
     <T> CompletableFuture<T> query(CoordinationQuery query, Function<CoordinationReply, T> convert) {
-        return answers.read(() -> forApplication(() -> group.query(query)), convert);
+        return answers.read(mode -> forApplication(() -> group.query(query, mode)), convert);
     }
 
     /** The lane calls for a virtual thread, which could hold a lock of the keep-alives while it waits for a carrier. */

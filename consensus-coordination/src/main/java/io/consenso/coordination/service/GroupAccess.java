@@ -11,8 +11,10 @@ import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.Replica;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -21,21 +23,27 @@ import java.util.function.Supplier;
  *
  * @param propose see {@link Replica#propose}
  * @param query see {@link Replica#query}
+ * @param requestTimeout that of the replica or the remote client
  * @param health see {@link Replica#health}
  */
 record GroupAccess(
         Function<Bytes, CompletableFuture<Bytes>> propose,
-        Function<Bytes, CompletableFuture<Bytes>> query,
+        BiFunction<Bytes, ReadMode, CompletableFuture<Bytes>> query,
+        Duration requestTimeout,
         Supplier<Health> health) {
     /** Creates an access whose failures show only in its futures. */
-    GroupAccess(Function<Bytes, CompletableFuture<Bytes>> propose, Function<Bytes, CompletableFuture<Bytes>> query) {
-        this(propose, query, () -> new Health(true, Optional.empty()));
+    GroupAccess(
+            Function<Bytes, CompletableFuture<Bytes>> propose,
+            BiFunction<Bytes, ReadMode, CompletableFuture<Bytes>> query,
+            Duration requestTimeout) {
+        this(propose, query, requestTimeout, () -> new Health(true, Optional.empty()));
     }
 
     static GroupAccess of(Replica replica) {
         return new GroupAccess(
                 command -> LibraryCalls.make(() -> replica.propose(command)),
-                query -> LibraryCalls.make(() -> replica.query(query, ReadMode.LINEARIZABLE)),
+                (query, mode) -> LibraryCalls.make(() -> replica.query(query, mode)),
+                replica.requestTimeout(),
                 replica::health);
     }
 
@@ -46,8 +54,8 @@ record GroupAccess(
         return reply.thenApply(GroupAccess::parsed);
     }
 
-    CompletableFuture<CoordinationReply> query(CoordinationQuery question) {
-        return query.apply(Bytes.wrap(question.toByteArray())).thenApply(GroupAccess::parsed);
+    CompletableFuture<CoordinationReply> query(CoordinationQuery question, ReadMode mode) {
+        return query.apply(Bytes.wrap(question.toByteArray()), mode).thenApply(GroupAccess::parsed);
     }
 
     private static CoordinationReply parsed(Bytes reply) {

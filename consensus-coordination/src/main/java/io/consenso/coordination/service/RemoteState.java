@@ -96,8 +96,8 @@ final class RemoteState {
     /** Returns a client that follows the group until it has ended. */
     static CoordinationClient open(Client remote, CoordinationOptions options, Host host) {
         RemoteState state = new RemoteState(remote, host);
-        CoordinationClient opened = new CoordinationClient(
-                new GroupAccess(state::propose, state::query), state.view, state.watchers, options, host);
+        GroupAccess group = new GroupAccess(state::propose, state::query, remote.requestTimeout());
+        CoordinationClient opened = new CoordinationClient(group, state.view, state.watchers, options, host);
         opened.open();
         opened.onEnd(state::stop);
         state.begin(opened);
@@ -144,9 +144,9 @@ final class RemoteState {
                 : call(() -> client.propose(command)).thenCompose(reply -> hold(reply, sender));
     }
 
-    private synchronized CompletableFuture<Bytes> query(Bytes query) {
+    private synchronized CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
         pollIfRefused();
-        return call(() -> client.query(query));
+        return call(() -> client.query(query, mode));
     }
 
     /** After the stop, the callbacks of counters and maps may run on the thread that completes the reply. */

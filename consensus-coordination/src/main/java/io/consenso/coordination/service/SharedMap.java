@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * A small linearizable map, for example for settings. Each write gives the entry a new, larger version. A key has at
  * most 256 bytes in UTF-8, a value 65,536 bytes, and a map 100,000 entries; larger ones are refused with {@link
  * CoordinationException.Refused}. The map is kept in memory and does not depend on a lease. An operation takes at most
- * the {@code requestTimeout} of the replica, unless it is a read that waits for room; see {@link Coordination}.
+ * the {@code requestTimeout} of the replica.
  */
 public final class SharedMap {
     /** The largest number of keys that one call of {@link #keys} returns. */

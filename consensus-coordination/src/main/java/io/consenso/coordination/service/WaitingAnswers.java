@@ -3,20 +3,22 @@
 package io.consenso.coordination.service;
 
 import io.consenso.ConsensusException;
+import io.consenso.ReadMode;
 import io.consenso.coordination.internal.CallbackLanes;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
-import java.util.Queue;
+import java.util.Comparator;
+import java.util.NavigableSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Limits the bytes of the answers that wait for callbacks. The replica or client no longer counts them.
@@ -30,32 +32,38 @@ final class WaitingAnswers {
     /** A twelfth of the heap, which a node also has by default for the requests of its process. */
     static final long BYTES_MAX = MemoryBudget.defaultBytes() / 4;
 
-    /** The default timeout of a request. */
-    private static final long WAIT_NANOS_MAX = Duration.ofSeconds(10).toNanos();
-
-    private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
+    /** How late a postponed read may fail. */
+    private static final long CHECK_NANOS = Duration.ofMillis(25).toNanos();
 
     private final CallbackLanes callbacks;
     private final Host host;
     private final long bytesMax;
+    private final long timeoutNanos;
     private final AtomicLong bytes = new AtomicLong();
-    private final Queue<Read<?>> postponed = new ConcurrentLinkedQueue<>();
+    private final AtomicLong reads = new AtomicLong();
+
+    /** In the order of their deadlines. */
+    private final NavigableSet<Read<?>> postponed =
+            new ConcurrentSkipListSet<>(Comparator.comparingLong((Read<?> read) -> read.number));
+
     private final AtomicBoolean isWatched = new AtomicBoolean();
 
     /** The calls of {@link #proceed} that are not served yet. Only the first caller works. */
     private final AtomicInteger proceedCalls = new AtomicInteger();
 
-    WaitingAnswers(CallbackLanes callbacks, Host host, long bytesMax) {
+    /** @param timeout how long a read may take, however often it is sent */
+    WaitingAnswers(CallbackLanes callbacks, Host host, long bytesMax, Duration timeout) {
         this.callbacks = callbacks;
         this.host = host;
         this.bytesMax = bytesMax;
+        timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     }
 
     /** Sends a query, perhaps more than once, and returns a future for the application. */
     <T> CompletableFuture<T> read(
-            Supplier<CompletableFuture<CoordinationReply>> query, Function<CoordinationReply, T> convert) {
+            Function<ReadMode, CompletableFuture<CoordinationReply>> query, Function<CoordinationReply, T> convert) {
         Read<T> read = new Read<>(query, convert);
-        read.send();
+        read.send(ReadMode.LINEARIZABLE);
         return callbacks.handOver(read.answered, () -> {
             read.hold(0);
             proceed();
@@ -68,8 +76,9 @@ final class WaitingAnswers {
             return;
         }
         for (int calls = 1; calls > 0; calls = proceedCalls.addAndGet(-calls)) {
-            while (!postponed.isEmpty() && postponed.element().tryResume()) {
-                postponed.remove();
+            boolean hasResumed = true;
+            while (hasResumed && !postponed.isEmpty()) {
+                hasResumed = postponed.first().tryResume();
             }
         }
     }
@@ -90,20 +99,21 @@ final class WaitingAnswers {
 
     /** One thread at a time uses it. */
     private final class Read<T> {
-        private final Supplier<CompletableFuture<CoordinationReply>> query;
+        private final Function<ReadMode, CompletableFuture<CoordinationReply>> query;
         private final Function<CoordinationReply, T> convert;
         private final CompletableFuture<T> answered = new CompletableFuture<>();
+        private final long number = reads.incrementAndGet();
         private final long beganNanos = host.nanoTime();
         private int answerBytes;
         private int heldBytes;
 
-        Read(Supplier<CompletableFuture<CoordinationReply>> query, Function<CoordinationReply, T> convert) {
+        Read(Function<ReadMode, CompletableFuture<CoordinationReply>> query, Function<CoordinationReply, T> convert) {
             this.query = query;
             this.convert = convert;
         }
 
-        void send() {
-            var unused = query.get().thenAccept(this::receive).whenComplete((nothing, failure) -> {
+        void send(ReadMode mode) {
+            var unused = query.apply(mode).thenAccept(this::receive).whenComplete((nothing, failure) -> {
                 if (failure != null) {
                     answered.completeExceptionally(failure);
                 }
@@ -130,17 +140,20 @@ final class WaitingAnswers {
 
         /** Returns false if the read stays postponed. */
         boolean tryResume() {
-            if (bytes.get() < bytesMax) {
+            long leftNanos = timeoutNanos - (host.nanoTime() - beganNanos);
+            boolean isSent = leftNanos > 0 && bytes.get() < bytesMax;
+            if (!isSent && leftNanos > 0 && callbacks.problem().isEmpty()) {
+                return false;
+            }
+            postponed.remove(this);
+            if (isSent) {
                 hold(answerBytes);
-                send();
-            } else if (host.nanoTime() - beganNanos >= WAIT_NANOS_MAX
-                    || callbacks.problem().isPresent()) {
+                send(ReadMode.LINEARIZABLE.withTimeout(Duration.ofNanos(leftNanos)));
+            } else {
                 String reason = " bytes of answers wait for slow callbacks; move their work to an executor of your own";
                 // Wrapped like each other failure of a read.
                 answered.completeExceptionally(
                         new CompletionException(new ConsensusException.Overloaded(bytes + reason)));
-            } else {
-                return false;
             }
             return true;
         }

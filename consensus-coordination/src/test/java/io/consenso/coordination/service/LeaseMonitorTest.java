@@ -63,7 +63,8 @@ class LeaseMonitorTest {
 
     @Test
     void aClientThatComesWhileTheLastOneIsForgottenIsExpired() {
-        GroupAccess group = new GroupAccess(this::propose, CompletableFuture::completedFuture);
+        GroupAccess group =
+                new GroupAccess(this::propose, (query, mode) -> new CompletableFuture<>(), Duration.ofSeconds(10));
         LeaseMonitor monitor = new LeaseMonitor(group, host, lane, 1, LEASE.toNanos() / 4);
         monitor.heard(7, 10, LEASE.toMillis());
         waitTwoLeases();

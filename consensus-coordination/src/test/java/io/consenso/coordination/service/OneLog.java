@@ -64,7 +64,10 @@ final class OneLog implements AutoCloseable {
     Coordination open(String owner) {
         Coordination[] opened = new Coordination[1];
         node.run(() -> opened[0] = Coordination.on(
-                new GroupAccess(this::propose, query -> CompletableFuture.completedFuture(machine.query(query))),
+                new GroupAccess(
+                        this::propose,
+                        (query, mode) -> CompletableFuture.completedFuture(machine.query(query)),
+                        Duration.ofSeconds(10)),
                 machine,
                 CoordinationOptions.of(PeerId.of(owner)).withLease(LEASE),
                 new CountingHost(node.host())));

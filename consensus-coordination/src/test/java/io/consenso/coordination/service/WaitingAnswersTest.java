@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.coordination.internal.CallbackLanes;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests bursts of reads whose answers do not fit into memory together. */
 class WaitingAnswersTest {
@@ -34,6 +37,7 @@ class WaitingAnswersTest {
     private Duration roundTrip = Duration.ofMillis(1);
     private CallbackLanes callbacks;
     private WaitingAnswers answers;
+    private ReadMode lastMode;
     private int sent;
     private int waitingBytes;
     private int waitingBytesMax;
@@ -45,11 +49,15 @@ class WaitingAnswersTest {
     }
 
     @BeforeEach
-    void open() {
+    void start() {
         node.start();
+        open(Duration.ofSeconds(10));
+    }
+
+    private void open(Duration timeout) {
         node.run(() -> {
             callbacks = new CallbackLanes("test", node.host());
-            answers = new WaitingAnswers(callbacks, node.host(), (long) FITTING * LARGE.getSerializedSize());
+            answers = new WaitingAnswers(callbacks, node.host(), (long) FITTING * LARGE.getSerializedSize(), timeout);
         });
     }
 
@@ -100,17 +108,42 @@ class WaitingAnswersTest {
         assertThat(failures).hasSize(20 - FITTING).hasOnlyElementsOfType(ConsensusException.Halted.class);
     }
 
-    @Test
-    void aReadWaitsForRoomAtMostTenSeconds() {
+    @ParameterizedTest
+    @ValueSource(ints = {300, 10_000, 20_000})
+    void aReadWaitsForRoomUntilItsDeadline(int millis) {
+        open(Duration.ofMillis(millis));
         read(20, Duration.ofMillis(1));
         roundTrip = Duration.ofHours(1);
-        simulation.run(Duration.ofMillis(9_900));
+        simulation.run(Duration.ofMillis(millis - 1));
         assertThat(failures).isEmpty();
-        simulation.run(Duration.ofMillis(300));
+        simulation.run(Duration.ofMillis(30));
         assertThat(failures)
                 .hasSize(20 - 2 * FITTING)
                 .hasOnlyElementsOfType(ConsensusException.Overloaded.class)
                 .allMatch(failure -> failure.getMessage().contains("wait for slow callbacks"));
+    }
+
+    @Test
+    void aReadIsSentAgainWithTheRestOfItsTime() {
+        roundTrip = Duration.ofSeconds(4);
+        read(FITTING + 1, Duration.ofMillis(1));
+        simulation.run(Duration.ofSeconds(5));
+        assertThat(sent).isEqualTo(FITTING + 2);
+        assertThat(lastMode.timeout().orElseThrow()).isBetween(Duration.ofMillis(5_900), Duration.ofSeconds(6));
+    }
+
+    @Test
+    void aReadDoesNotWaitForTheDeadlineOfALaterOne() {
+        open(Duration.ofSeconds(1));
+        roundTrip = Duration.ofMillis(900);
+        read(1, Duration.ZERO);
+        simulation.run(Duration.ofMillis(500));
+        roundTrip = Duration.ofMillis(1);
+        read(20, Duration.ofMillis(1));
+        roundTrip = Duration.ofHours(1);
+        simulation.run(Duration.ofMillis(530));
+        assertThat(failures).hasSize(1);
+        assertThat(futures.get(0)).isCompletedExceptionally();
     }
 
     @Test
@@ -140,7 +173,8 @@ class WaitingAnswersTest {
     }
 
     /** Fails at once if the group has no answer. */
-    private CompletableFuture<CoordinationReply> query() {
+    private CompletableFuture<CoordinationReply> query(ReadMode mode) {
+        lastMode = mode;
         sent++;
         CoordinationReply reply = group.get();
         if (reply == null) {

@@ -18,6 +18,7 @@ import io.consenso.examples.Protocol;
 import io.consenso.forwarding.ForwardingState;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -45,6 +46,7 @@ class WaitingRepliesTest {
     private final Simulation simulation = new Simulation(1);
     private final CoordinationMachine machine = new CoordinationMachine();
     private final List<Throwable> failures = new ArrayList<>();
+    private final ReplicaOptions.Builder options = ReplicaOptions.builder();
     private SimulatedCluster<Mixed> cluster;
     private SimulatedNode process;
     private Replica replica;
@@ -155,6 +157,28 @@ class WaitingRepliesTest {
         assertThat(failures).isEmpty();
     }
 
+    @Test
+    @Tag("long")
+    void aReadOfACoordinationWaitsForRoomOnlyUntilTheRequestTimeout() {
+        options.requestTimeout(Duration.ofMillis(500));
+        start(new Mixed(), 4L << 30);
+        SharedMap map = await(() -> CompletableFuture.completedFuture(
+                Coordination.on(replica, machine, CoordinationOptions.of(process.peer()), process.host())
+                        .map("map")));
+        await(() -> map.put("key", LARGE));
+        long count = MemoryBudget.defaultBytes() / 4 / LARGE.length() + 2_000;
+        CompletableFuture<?> last = process.call(() -> {
+            for (int i = 0; i < count; i++) {
+                var unused = map.get("key").thenRun(() -> process.takes(Duration.ofMillis(20)));
+            }
+            return map.get("key");
+        });
+        simulation.run(Duration.ofMillis(490));
+        assertThat(last).isNotDone();
+        simulation.run(Duration.ofMillis(300));
+        assertThat(last).isCompletedExceptionally();
+    }
+
     private void submitBehindSlowCallback(int count, Supplier<CompletableFuture<?>> call) {
         submit(count, call, true);
     }
@@ -188,6 +212,7 @@ class WaitingRepliesTest {
 
     private void start(Mixed state, long budgetBytes) {
         cluster = SimulatedCluster.of(simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, () -> state)
+                .options(options.build())
                 .nodeOptions(NodeOptions.builder().memoryBytesMax(budgetBytes).build())
                 .start();
         process = cluster.node(cluster.awaitLeader(LIMIT));

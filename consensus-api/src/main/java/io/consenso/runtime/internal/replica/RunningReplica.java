@@ -44,6 +44,7 @@ import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,6 +147,10 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode, Read.@Nullable Remote remote) {
         return reads.query(query, mode, remote, null);
+    }
+
+    public Duration requestTimeout() {
+        return context.options().requestTimeout();
     }
 
     /** Runs a function on a view of the state. */
