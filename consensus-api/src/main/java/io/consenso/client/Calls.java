@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a client, other than commands, that have no reply yet. A change of the group goes to another replica
@@ -46,15 +46,23 @@ final class Calls {
     }
 
     /** A reply, its value, and the member that has sent it. */
-    record Answer(PeerId member, ClientReply reply, Bytes value) {
-        /** Takes the place of an answer that is decoded. */
-        static final Answer DECODED = new Answer(PeerId.of("none"), ClientReply.getDefaultInstance(), Bytes.EMPTY);
+    record Answer(PeerId member, ClientReply reply, Bytes value) {}
+
+    /** Waits for the outcome of a request. */
+    interface Caller {
+        /** Takes either the answer or the failure. Called at most once. */
+        void end(@Nullable Answer answer, @Nullable ConsensusException failure);
+
+        /** Returns whether the request should be dropped. */
+        default boolean hasLeft() {
+            return false;
+        }
     }
 
     private static final class Call {
         private final ClientRequest.Builder request;
         private final Target target;
-        private final CompletableFuture<Answer> future;
+        private final Caller caller;
         private final long timeoutNanos;
         private final long deadlineNanos;
         private final Backoff backoff;
@@ -78,15 +86,10 @@ final class Calls {
         /** Why a replica could not forward the request. */
         private Optional<String> notForwarded = Optional.empty();
 
-        Call(
-                ClientRequest.Builder request,
-                Target target,
-                CompletableFuture<Answer> future,
-                long timeoutNanos,
-                long startNanos) {
+        Call(ClientRequest.Builder request, Target target, Caller caller, long timeoutNanos, long startNanos) {
             this.request = request;
             this.target = target;
-            this.future = future;
+            this.caller = caller;
             this.timeoutNanos = timeoutNanos;
             deadlineNanos = startNanos + timeoutNanos;
             backoff = Backoff.ofRequest(timeoutNanos);
@@ -116,16 +119,16 @@ final class Calls {
         return open.isEmpty();
     }
 
-    /** Adds a request that began at {@code startNanos}. It is dropped when its future is cancelled. */
+    /** Adds a request that began at {@code startNanos}. It is dropped when its caller has left. */
     void add(
             ClientRequest.Builder request,
             Target target,
-            CompletableFuture<Answer> future,
+            Caller caller,
             long timeoutNanos,
             long startNanos,
             long nowNanos) {
-        if (!future.isDone()) {
-            Call call = new Call(request, target, future, timeoutNanos, startNanos);
+        if (!caller.hasLeft()) {
+            Call call = new Call(request, target, caller, timeoutNanos, startNanos);
             register(call);
             route(call, nowNanos);
         }
@@ -142,7 +145,7 @@ final class Calls {
     void run(long nowNanos) {
         Map<PeerId, List<Call>> doubtful = new TreeMap<>();
         for (Call call : List.copyOf(open.values())) {
-            if (call.future.isDone()) {
+            if (call.caller.hasLeft()) {
                 open.remove(call.request.getId());
             } else if (call.isLate(nowNanos)) {
                 giveUp(call, call.notForwarded.map(this::notLeader).orElseGet(routes::unanswered));
@@ -252,9 +255,9 @@ final class Calls {
             // A new id, because the replica gives the same answer to each repetition of the old one.
             register(call);
         } else if (reply.hasFailure()) {
-            call.future.completeExceptionally(exception(reply.getFailure(), call));
+            call.caller.end(null, exception(reply.getFailure(), call));
         } else {
-            call.future.complete(new Answer(member, reply, value));
+            call.caller.end(new Answer(member, reply, value), null);
             if (call.mayHaveChanged()) {
                 // It may not lead any more.
                 routes.forget(from);
@@ -308,7 +311,8 @@ final class Calls {
 
     private void giveUp(Call call, ConsensusException withoutEffect) {
         open.remove(call.request.getId());
-        call.future.completeExceptionally(
+        call.caller.end(
+                null,
                 call.mayHaveChanged()
                         ? new ConsensusException.OutcomeUnknown(
                                 "the leader has not answered; look at the state of the group")

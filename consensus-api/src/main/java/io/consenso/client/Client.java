@@ -22,7 +22,6 @@ import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.remote.GroupDirectory;
-import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.internal.wire.ReplyFrame;
 import io.consenso.runtime.proto.ClientQuery;
@@ -312,30 +311,10 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     <T> CompletableFuture<T> call(
             ClientRequest.Builder request, Calls.Target target, Duration timeout, Function<Calls.Answer, T> decode) {
-        long start = host.nanoTime();
-        CompletableFuture<Calls.Answer> answer = new CompletableFuture<>();
-        // Each subscription always has one request, and their number has a limit of its own.
-        boolean isCounted = !request.getFeed().hasFrom();
-        Request<T> call = new Request<>(request.getQuery().getQuery().size(), isCounted, start + nanosOf(timeout)) {
-            @Override
-            void begin(long nowNanos) {
-                calls.add(request, target, answer, nanosOf(timeout), start, nowNanos);
-            }
-        };
-        boolean isDroppable = !ClientFrame.isChange(request);
-        var unused = answer.thenApply(decode).whenComplete((value, failure) -> {
-            // The request may wait for callbacks, and must not keep the frame in memory.
-            answer.obtrudeValue(Calls.Answer.DECODED);
-            // Only the thread that drops the call can get here outside the lane.
-            if (!isDroppable || !call.future.isDone()) {
-                completions.add(call, value, failure == null ? null : failure.getCause());
-            }
-        });
-        if (submissions.add(call) && isDroppable) {
-            RequestFuture.whenDone(call.future, (value, failure) -> {
-                submissions.drop(call);
-                answer.cancel(false);
-            });
+        CallRequest<T> call =
+                new CallRequest<>(calls, completions, request, target, nanosOf(timeout), host.nanoTime(), decode);
+        if (submissions.add(call) && call.isDroppable) {
+            RequestFuture.whenDone(call.future, (value, failure) -> submissions.drop(call));
         }
         return call.future;
     }
@@ -427,7 +406,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         CloseWait wait = new CloseWait(host);
         isClosed = true;
         subscriptions.stop(Submissions.closed());
-        CompletableFuture<Calls.Answer> sessionClosed = new CompletableFuture<>();
+        CompletableFuture<Boolean> sessionClosed = new CompletableFuture<>();
         lane.defer(() -> closeSession(sessionClosed));
         wait.await(sessionClosed, CLOSE_SESSION_NANOS);
         transport.unsubscribe(Transport.TO_CLIENT + group);
@@ -441,13 +420,14 @@ public final class Client implements GroupCalls, AutoCloseable {
         subscriptions.close(Submissions.closed(), wait);
     }
 
-    private void closeSession(CompletableFuture<Calls.Answer> done) {
+    private void closeSession(CompletableFuture<Boolean> done) {
+        Calls.Caller caller = (answer, failure) -> done.complete(true);
         beginSubmitted();
         long now = host.nanoTime();
         commands.close()
                 .ifPresentOrElse(
-                        request -> calls.add(request, Routes::leader, done, CLOSE_SESSION_NANOS, now, now),
-                        () -> done.cancel(false));
+                        request -> calls.add(request, Routes::leader, caller, CLOSE_SESSION_NANOS, now, now),
+                        () -> done.complete(true));
         proceed();
     }
 
