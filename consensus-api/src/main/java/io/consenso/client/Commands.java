@@ -74,8 +74,8 @@ final class Commands {
         }
 
         @Override
-        ConsensusException withoutReply(String reason) {
-            return new ConsensusException.OutcomeUnknown("applied, but its reply was dropped: " + reason);
+        boolean isCommand() {
+            return true;
         }
 
         void fail(ConsensusException failure) {

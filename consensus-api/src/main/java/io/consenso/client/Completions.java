@@ -4,6 +4,7 @@ package io.consenso.client;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.internal.calls.WaitingReplies;
 import io.consenso.runtime.internal.node.BlockedCallbacks;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
@@ -37,9 +38,6 @@ final class Completions {
 
     /** For how many ticks a future may wait after its deadline. One that has timed out always waits a moment. */
     private static final int OVERDUE_TICKS_MAX = 3;
-
-    /** A reply up to this size is not counted. It takes about as much memory as its request. */
-    private static final int SMALL_BYTES = 256;
 
     private final String name;
     private final Host host;
@@ -87,12 +85,12 @@ final class Completions {
     /** Ends a request with a value, or with a failure if there is one. Takes effect at {@link #flush}. Client lane. */
     <T> void add(Request<T> request, @Nullable T value, @Nullable Throwable failure) {
         int bytes = value instanceof Bytes reply && !request.isOfLibrary ? reply.length() : 0;
-        if (bytes <= SMALL_BYTES || tryHold(request, bytes)) {
+        if (bytes <= WaitingReplies.SMALL_BYTES || tryHold(request, bytes)) {
             request.setOutcome(value, failure);
         } else {
-            String reason = replyBytes + " bytes of replies wait for slow callbacks in this client;"
-                    + " move their work to an executor of your own";
-            request.setOutcome(null, request.withoutReply(reason));
+            String reason =
+                    replyBytes + " bytes of replies wait for slow callbacks in this client; " + WaitingReplies.REMEDY;
+            request.setOutcome(null, WaitingReplies.dropped(request.isCommand(), reason));
         }
         (request.isOfLibrary ? finishedOfLibrary : finished).add(request);
     }

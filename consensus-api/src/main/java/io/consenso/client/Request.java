@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
-import io.consenso.ConsensusException;
 import io.consenso.RequestFuture;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.spi.Surroundings;
@@ -42,9 +41,8 @@ abstract class Request<T> implements Surroundings.Action<RuntimeException> {
     /** Begins the work. Client lane. */
     abstract void begin(long nowNanos);
 
-    /** Returns the failure that takes the place of a reply for which there is no room. */
-    ConsensusException withoutReply(String reason) {
-        return new ConsensusException.Overloaded(reason);
+    boolean isCommand() {
+        return false;
     }
 
     final void setOutcome(@Nullable T result, @Nullable Throwable thrown) {

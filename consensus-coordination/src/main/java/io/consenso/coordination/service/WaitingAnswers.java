@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
-import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
 import io.consenso.coordination.internal.CallbackLanes;
 import io.consenso.coordination.service.proto.CoordinationReply;
+import io.consenso.internal.calls.WaitingReplies;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
@@ -150,10 +150,9 @@ final class WaitingAnswers {
                 hold(answerBytes);
                 send(ReadMode.LINEARIZABLE.withTimeout(Duration.ofNanos(leftNanos)));
             } else {
-                String reason = " bytes of answers wait for slow callbacks; move their work to an executor of your own";
+                String reason = bytes + " bytes of answers wait for slow callbacks; " + WaitingReplies.REMEDY;
                 // Wrapped like each other failure of a read.
-                answered.completeExceptionally(
-                        new CompletionException(new ConsensusException.Overloaded(bytes + reason)));
+                answered.completeExceptionally(new CompletionException(WaitingReplies.dropped(false, reason)));
             }
             return true;
         }

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.request;
 
 import io.consenso.ConsensusException;
 import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.WaitingReplies;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
@@ -21,12 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * the budget, and waits until it has room. Then only slow callbacks cause a drop, and a burst does not. Thread-safe.
  */
 final class LateReplies {
-    /** A reply up to this size is never dropped. It takes about as much memory as its future. */
-    private static final int SMALL_BYTES = 256;
-
     private static final String NO_ROOM =
-            "the replies that wait for slow callbacks have used up the memory budget of the"
-                    + " node; move their work to an executor of your own, or raise NodeOptions.memoryBytesMax";
+            "the replies that wait for slow callbacks have used up the memory budget of the node; "
+                    + WaitingReplies.REMEDY + ", or raise NodeOptions.memoryBytesMax";
 
     private final Host host;
     private final Callbacks callbacks;
@@ -102,7 +100,7 @@ final class LateReplies {
 
     private boolean tryAdd(Completion completion) {
         int bytes = completion.bytes();
-        if (bytes <= SMALL_BYTES) {
+        if (bytes <= WaitingReplies.SMALL_BYTES) {
             add(completion.future(), () -> {}, completion.action());
         } else if (memory.tryAcquire(bytes)) {
             add(completion.future(), () -> release(bytes), completion.action());
@@ -114,9 +112,7 @@ final class LateReplies {
 
     private void drop(Completion completion) {
         CompletableFuture<?> future = completion.future();
-        ConsensusException failure = completion.isCommand()
-                ? new ConsensusException.OutcomeUnknown("applied, but its reply was dropped: " + NO_ROOM)
-                : new ConsensusException.Overloaded(NO_ROOM);
+        ConsensusException failure = WaitingReplies.dropped(completion.isCommand(), NO_ROOM);
         add(future, () -> {}, () -> future.completeExceptionally(failure));
     }
 
