@@ -17,11 +17,11 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.Version;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.remote.GroupDirectory;
-import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.internal.wire.ReplyFrame;
 import io.consenso.runtime.proto.ClientQuery;
@@ -197,8 +197,9 @@ public final class Client implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
-        ClientQuery.Builder request =
-                ClientQuery.newBuilder().setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()));
+        ClientQuery.Builder request = ClientQuery.newBuilder()
+                .setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()))
+                .setRenewsLease(LibraryCalls.isRenewal(query));
         if (mode.trustsLease()) {
             request.setLease(true);
         } else if (mode.ageMax().isPresent()) {
@@ -261,6 +262,16 @@ public final class Client implements GroupCalls, AutoCloseable {
         return identity().map(used -> new GroupPosition(used, index())).orElse(GroupPosition.ZERO);
     }
 
+    /**
+     * Returns the {@code requestTimeout} of the options.
+     *
+     * @hidden Only the coordination service needs it.
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that Javadoc allows the tag "hidden" on methods
+    public Duration requestTimeout() {
+        return options.requestTimeout();
+    }
+
     String group() {
         return group;
     }
@@ -300,30 +311,10 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     <T> CompletableFuture<T> call(
             ClientRequest.Builder request, Calls.Target target, Duration timeout, Function<Calls.Answer, T> decode) {
-        long start = host.nanoTime();
-        CompletableFuture<Calls.Answer> answer = new CompletableFuture<>();
-        // Each subscription always has one request, and their number has a limit of its own.
-        boolean isCounted = !request.getFeed().hasFrom();
-        Request<T> call = new Request<>(request.getQuery().getQuery().size(), isCounted, start + nanosOf(timeout)) {
-            @Override
-            void begin(long nowNanos) {
-                calls.add(request, target, answer, nanosOf(timeout), start, nowNanos);
-            }
-        };
-        boolean isDroppable = !ClientFrame.isChange(request);
-        var unused = answer.thenApply(decode).whenComplete((value, failure) -> {
-            // The request may wait for callbacks, and must not keep the frame in memory.
-            answer.obtrudeValue(Calls.Answer.DECODED);
-            // Only the thread that drops the call can get here outside the lane.
-            if (!isDroppable || !call.future.isDone()) {
-                completions.add(call, value, failure == null ? null : failure.getCause());
-            }
-        });
-        if (submissions.add(call) && isDroppable) {
-            RequestFuture.whenDone(call.future, (value, failure) -> {
-                submissions.drop(call);
-                answer.cancel(false);
-            });
+        CallRequest<T> call =
+                new CallRequest<>(calls, completions, request, target, nanosOf(timeout), host.nanoTime(), decode);
+        if (submissions.add(call) && call.isDroppable) {
+            RequestFuture.whenDone(call.future, (value, failure) -> submissions.drop(call));
         }
         return call.future;
     }
@@ -415,7 +406,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         CloseWait wait = new CloseWait(host);
         isClosed = true;
         subscriptions.stop(Submissions.closed());
-        CompletableFuture<Calls.Answer> sessionClosed = new CompletableFuture<>();
+        CompletableFuture<Boolean> sessionClosed = new CompletableFuture<>();
         lane.defer(() -> closeSession(sessionClosed));
         wait.await(sessionClosed, CLOSE_SESSION_NANOS);
         transport.unsubscribe(Transport.TO_CLIENT + group);
@@ -429,13 +420,14 @@ public final class Client implements GroupCalls, AutoCloseable {
         subscriptions.close(Submissions.closed(), wait);
     }
 
-    private void closeSession(CompletableFuture<Calls.Answer> done) {
+    private void closeSession(CompletableFuture<Boolean> done) {
+        Calls.Caller caller = (answer, failure) -> done.complete(true);
         beginSubmitted();
         long now = host.nanoTime();
         commands.close()
                 .ifPresentOrElse(
-                        request -> calls.add(request, Routes::leader, done, CLOSE_SESSION_NANOS, now, now),
-                        () -> done.cancel(false));
+                        request -> calls.add(request, Routes::leader, caller, CLOSE_SESSION_NANOS, now, now),
+                        () -> done.complete(true));
         proceed();
     }
 

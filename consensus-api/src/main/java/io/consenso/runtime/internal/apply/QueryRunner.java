@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.CallbackTurns;
 import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
@@ -32,7 +33,7 @@ final class QueryRunner {
     private final Optional<DiskState> disk;
 
     /** Null if the state machine has no views. */
-    private final @Nullable ParallelQueries parallel;
+    private final @Nullable ViewLanes parallel;
 
     private final LocalRequests requests;
     private final Reads reads;
@@ -43,13 +44,28 @@ final class QueryRunner {
     private final Runnable sliceEnded;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
     private final QuerySlices slices = new QuerySlices();
-    private final BiConsumer<Reads.Read, Bytes> completing = this::complete;
-    private final BiConsumer<Reads.Read, Throwable> failing = this::fail;
+    private final BiConsumer<Read, Bytes> completing = this::complete;
+    private final BiConsumer<Read, Throwable> failing = this::fail;
 
-    private record Granted(long atIndex, List<Reads.Read> queries) implements Comparable<Granted> {
+    private record Granted(long atIndex, List<Read> queries) implements Comparable<Granted> {
         @Override
         public int compareTo(Granted other) {
             return Long.compare(atIndex, other.atIndex);
+        }
+    }
+
+    /** @param renewals has a lane of its own, because slow queries may keep all the others busy */
+    private record ViewLanes(Views views, ParallelQueries ordinary, ParallelQueries renewals) {
+        static ViewLanes of(ReplicaContext context, Views views) {
+            return new ViewLanes(
+                    views,
+                    new ParallelQueries(context, "-query-", context.options().parallelQueriesMax()),
+                    new ParallelQueries(context, "-renewal-", 1));
+        }
+
+        void forEach(Consumer<ParallelQueries> action) {
+            action.accept(ordinary);
+            action.accept(renewals);
         }
     }
 
@@ -68,7 +84,7 @@ final class QueryRunner {
             Runnable sliceEnded) {
         this.machine = machine;
         disk = machine.feature(DiskState.class);
-        parallel = views.map(all -> new ParallelQueries(context, all)).orElse(null);
+        parallel = views.map(all -> ViewLanes.of(context, all)).orElse(null);
         this.requests = requests;
         reads = requests.reads();
         host = context.node().host();
@@ -78,7 +94,7 @@ final class QueryRunner {
         this.sliceEnded = sliceEnded;
     }
 
-    void add(long atIndex, List<Reads.Read> queries) {
+    void add(long atIndex, List<Read> queries) {
         granted.add(new Granted(atIndex, queries));
     }
 
@@ -89,7 +105,7 @@ final class QueryRunner {
     void serveUpTo(long appliedIndex) {
         CallbackTurns turns = requests.turns();
         while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {
-            List<Reads.Read> queries = granted.remove().queries();
+            List<Read> queries = granted.remove().queries();
             if (turns == null) {
                 requests.batch(() -> answerAll(queries, appliedIndex));
             } else {
@@ -101,7 +117,7 @@ final class QueryRunner {
         }
     }
 
-    private void answerAll(List<Reads.Read> queries, long appliedIndex) {
+    private void answerAll(List<Read> queries, long appliedIndex) {
         for (int i = 0; i < queries.size(); i++) {
             answer(queries.get(i), appliedIndex);
         }
@@ -112,8 +128,9 @@ final class QueryRunner {
         while (slices.hasNext()) {
             turns.runIfDue();
             long start = host.nanoTime();
-            answer(slices.next(), appliedIndex);
-            if (slices.spend(host.nanoTime() - start)) {
+            Read read = slices.next();
+            answer(read, appliedIndex);
+            if (slices.spend(read, host.nanoTime() - start)) {
                 sliceEnded.run();
             }
         }
@@ -131,7 +148,7 @@ final class QueryRunner {
         }
     }
 
-    private void answer(Reads.Read read, long appliedIndex) {
+    private void answer(Read read, long appliedIndex) {
         if (isEnding.getAsBoolean()) {
             refuse(read);
         } else if (read.future().isDone()) {
@@ -143,43 +160,49 @@ final class QueryRunner {
         }
     }
 
-    private void answerFromState(Reads.Read read) {
+    private void answerFromState(Read read) {
         reads.leave(read);
         Bytes reply;
         try {
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            end(read, t, 0, failing, null);
+            endOnApplyLane(read, t, 0, failing);
             return;
         }
-        end(read, reply, lengthOf(reply), completing, null);
+        endOnApplyLane(read, reply, lengthOf(reply), completing);
     }
 
-    private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
+    private void answerFromView(ViewLanes lanes, Read read, long appliedIndex) {
         try {
-            lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
+            ViewQuery query = new ViewQuery(read, lanes.views().acquire(appliedIndex));
+            (read.renewsLease() ? lanes.renewals() : lanes.ordinary()).submit(query);
         } catch (Throwable t) {
             reads.leave(read);
-            end(read, t, 0, failing, null);
+            endOnApplyLane(read, t, 0, failing);
         }
     }
 
     /**
      * Ends a query. If the replica renews leases, keeps callbacks off the calling lane, because the holders need it. Otherwise
      * allocates nothing.
-     *
-     * @param lanes null if the apply lane calls
      */
-    private <T> void end(
-            Reads.Read read, T outcome, int bytes, BiConsumer<Reads.Read, T> ending, @Nullable ParallelQueries lanes) {
+    private <T> void endOnApplyLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
         CallbackTurns turns = requests.turns();
-        if (turns == null || !read.isOfApplication()) {
-            ending.accept(read, outcome);
-        } else if (lanes == null) {
+        if (turns != null && read.isOfApplication()) {
             turns.addAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
-        } else if (turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome))) {
-            lanes.letOthersPass();
+        } else {
+            ending.accept(read, outcome);
         }
+    }
+
+    /** Does the same for the query of a view. Returns whether the lane has waited for callbacks. */
+    private <T> boolean endOnQueryLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
+        CallbackTurns turns = requests.turns();
+        if (turns != null && read.isOfApplication()) {
+            return turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
+        }
+        ending.accept(read, outcome);
+        return false;
     }
 
     /** A state machine may return null by mistake. */
@@ -187,22 +210,22 @@ final class QueryRunner {
         return reply == null ? 0 : reply.length();
     }
 
-    private void complete(Reads.Read read, Bytes reply) {
+    private void complete(Read read, Bytes reply) {
         if (!haltsForDisk(read)) {
             read.measure(requests.counts().queries(), host);
-            Surroundings.isolate(Reads.Read::complete, read, reply);
+            Surroundings.isolate(Read::complete, read, reply);
         }
     }
 
     /** A query changes nothing, so the state is valid whatever it has thrown. */
-    private void fail(Reads.Read read, Throwable thrown) {
+    private void fail(Read read, Throwable thrown) {
         if (!haltsForDisk(read)) {
             Surroundings.isolate(() -> read.fail(thrown));
         }
     }
 
     /** Returns whether the state has seen an error of its disk. If so, halts the replica and fails the query. */
-    private boolean haltsForDisk(Reads.Read read) {
+    private boolean haltsForDisk(Read read) {
         Optional<IOException> error = disk.flatMap(DiskState::diskError);
         if (error.isEmpty()) {
             return false;
@@ -216,16 +239,16 @@ final class QueryRunner {
 
     /** A query that runs beside the apply lane. */
     private final class ViewQuery implements ParallelQueries.Query {
-        private final Reads.Read read;
+        private final Read read;
         private final Views.Shared view;
 
-        ViewQuery(Reads.Read read, Views.Shared view) {
+        ViewQuery(Read read, Views.Shared view) {
             this.read = read;
             this.view = view;
         }
 
         @Override
-        public void run() {
+        public boolean run() {
             reads.leave(read);
             Bytes reply;
             try {
@@ -236,10 +259,9 @@ final class QueryRunner {
                     view.release();
                 }
             } catch (Throwable t) {
-                end(read, t, 0, failing, parallel);
-                return;
+                return endOnQueryLane(read, t, 0, failing);
             }
-            end(read, reply, lengthOf(reply), completing, parallel);
+            return endOnQueryLane(read, reply, lengthOf(reply), completing);
         }
 
         @Override
@@ -249,7 +271,7 @@ final class QueryRunner {
 
         @Override
         public boolean isOver(long nowNanos) {
-            return QueryRunner.isOver(read, nowNanos);
+            return read.isOver(nowNanos);
         }
 
         @Override
@@ -264,7 +286,7 @@ final class QueryRunner {
         }
     }
 
-    private void refuse(Reads.Read read) {
+    private void refuse(Read read) {
         reads.leave(read);
         callbacks.fail(read.future(), ReplicaContext.closedFault());
     }
@@ -272,11 +294,11 @@ final class QueryRunner {
     /** Removes queries whose deadline passed while they waited for their index. */
     void dropLate(long nowNanos) {
         if (parallel != null) {
-            parallel.dropLate(nowNanos);
+            parallel.forEach(lanes -> lanes.dropLate(nowNanos));
         }
-        slices.take(read -> isOver(read, nowNanos)).forEach(reads::leave);
+        slices.take(read -> read.isOver(nowNanos)).forEach(reads::leave);
         granted.removeIf(waiting -> {
-            boolean isOver = waiting.queries().stream().allMatch(read -> isOver(read, nowNanos));
+            boolean isOver = waiting.queries().stream().allMatch(read -> read.isOver(nowNanos));
             if (isOver) {
                 waiting.queries().forEach(reads::leave);
             }
@@ -284,23 +306,20 @@ final class QueryRunner {
         });
     }
 
-    private static boolean isOver(Reads.Read read, long nowNanos) {
-        return read.isLate(nowNanos) || read.future().isDone();
-    }
-
     void refuseAll() {
         slices.take(read -> true).forEach(this::refuse);
         granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
         granted.clear();
         if (parallel != null) {
-            parallel.stop();
+            parallel.forEach(ParallelQueries::stop);
         }
     }
 
     /** Waits for the queries that run beside the apply lane. Any thread. */
     void close() {
         if (parallel != null) {
-            parallel.close();
+            parallel.forEach(ParallelQueries::stop);
+            parallel.forEach(ParallelQueries::close);
         }
     }
 }

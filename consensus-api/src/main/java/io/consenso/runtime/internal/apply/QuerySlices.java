@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.request.Read;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,20 +11,23 @@ import java.util.function.Predicate;
 
 /**
  * The queries whose index is applied, on a replica that renews leases. After each slice of 50 ms, they let the other
- * work of the lane pass, so that a burst does not delay a renewal. A remote holder also needs a query to renew its
- * lease. Such queries take turns with the others, because the replica cannot be sure which they are. Apply lane only.
+ * work of the lane pass, so that a burst does not delay a command. Apply lane only.
+ *
+ * <p>Queries that renew a lease go first. When they are a slice ahead of the others that wait, both get equal time.
  */
 final class QuerySlices {
     private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final ArrayDeque<Reads.Read> others = new ArrayDeque<>();
-    private final ArrayDeque<Reads.Read> renewing = new ArrayDeque<>();
+    private final ArrayDeque<Read> others = new ArrayDeque<>();
+    private final ArrayDeque<Read> renewing = new ArrayDeque<>();
     private long leftNanos = SLICE_NANOS;
-    private boolean wasOther;
 
-    void add(List<Reads.Read> queries) {
-        for (Reads.Read read : queries) {
-            (read.mayRenewLease() ? renewing : others).add(read);
+    /** How much longer the renewals have run than the queries that waited for them. */
+    private long aheadNanos;
+
+    void add(List<Read> queries) {
+        for (Read read : queries) {
+            (read.renewsLease() ? renewing : others).add(read);
         }
     }
 
@@ -33,13 +36,13 @@ final class QuerySlices {
         return leftNanos > 0 && !(others.isEmpty() && renewing.isEmpty());
     }
 
-    Reads.Read next() {
-        wasOther = renewing.isEmpty() || (!wasOther && !others.isEmpty());
-        return (wasOther ? others : renewing).remove();
+    Read next() {
+        return (renewing.isEmpty() || (aheadNanos >= SLICE_NANOS && !others.isEmpty()) ? others : renewing).remove();
     }
 
     /** Counts the time of a query. Returns whether that ends the slice. */
-    boolean spend(long nanos) {
+    boolean spend(Read read, long nanos) {
+        aheadNanos = others.isEmpty() ? 0 : Math.max(0, aheadNanos + (read.renewsLease() ? nanos : -nanos));
         leftNanos -= nanos;
         return leftNanos <= 0;
     }
@@ -49,8 +52,8 @@ final class QuerySlices {
     }
 
     /** Removes and returns the queries that meet the condition. */
-    List<Reads.Read> take(Predicate<Reads.Read> condition) {
-        List<Reads.Read> taken = new ArrayList<>();
+    List<Read> take(Predicate<Read> condition) {
+        List<Read> taken = new ArrayList<>();
         others.removeIf(read -> condition.test(read) && taken.add(read));
         renewing.removeIf(read -> condition.test(read) && taken.add(read));
         return taken;

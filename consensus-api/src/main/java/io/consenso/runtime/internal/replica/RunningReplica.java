@@ -35,6 +35,7 @@ import io.consenso.runtime.internal.member.StorageReplacement;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Read;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -43,6 +44,7 @@ import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,8 +145,12 @@ public final class RunningReplica implements ServedReplica {
     }
 
     @Override
-    public CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck) {
-        return reads.query(query, mode, remoteCheck, null);
+    public CompletableFuture<Bytes> query(Bytes query, ReadMode mode, Read.@Nullable Remote remote) {
+        return reads.query(query, mode, remote, null);
+    }
+
+    public Duration requestTimeout() {
+        return context.options().requestTimeout();
     }
 
     /** Runs a function on a view of the state. */
