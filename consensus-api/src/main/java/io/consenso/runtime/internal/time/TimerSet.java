@@ -10,14 +10,14 @@ import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredTimer;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,11 +29,33 @@ final class TimerSet implements TimerStore {
     private static final Comparator<Timer> ORDER =
             Comparator.comparingLong(Timer::due).thenComparingLong(Timer::number);
 
-    private final Map<String, Timer> byName = new HashMap<>();
+    private final Comparator<String> nameOrder;
     private final TreeSet<Timer> byLogTime = new TreeSet<>(ORDER);
     private final TreeSet<Timer> byLeaseTime = new TreeSet<>(ORDER);
     private final ArrayDeque<Runnable> undo = new ArrayDeque<>();
     private long bytes;
+
+    /** Sorted only from the first listing on, because that slows down each change. */
+    private Map<String, Timer> byName = new HashMap<>();
+
+    TimerSet() {
+        this(TimerSet::compareAsUtf8);
+    }
+
+    /** For tests that count the comparisons. */
+    TimerSet(Comparator<String> nameOrder) {
+        this.nameOrder = nameOrder;
+    }
+
+    /** Unlike {@link String#compareTo}, it puts a pair of surrogates after all other characters. */
+    static int compareAsUtf8(String left, String right) {
+        for (int i = 0; i < Math.min(left.length(), right.length()); i++) {
+            if (left.charAt(i) != right.charAt(i)) {
+                return Integer.compare(left.codePointAt(i), right.codePointAt(i));
+            }
+        }
+        return Integer.compare(left.length(), right.length());
+    }
 
     @Override
     public void requireRoom(Timer timer) {
@@ -96,21 +118,30 @@ final class TimerSet implements TimerStore {
         return byName.size();
     }
 
-    /** Passes over all timers, because a sorted map would slow down each command. */
     @Override
     public Iterator<Timer> named(String prefix, @Nullable String after, int count) {
-        TreeMap<byte[], Timer> first = new TreeMap<>(Arrays::compareUnsigned);
-        byte[] bound = after == null ? null : after.getBytes(StandardCharsets.UTF_8);
-        for (Timer timer : byName.values()) {
-            byte[] name = timer.name().startsWith(prefix) ? timer.name().getBytes(StandardCharsets.UTF_8) : null;
-            if (name != null && (bound == null || Arrays.compareUnsigned(name, bound) > 0)) {
-                first.put(name, timer);
-                if (first.size() > count) {
-                    first.pollLastEntry();
-                }
+        NavigableMap<String, Timer> rest = after == null || nameOrder.compare(Timers.storedName(after), prefix) < 0
+                ? sorted().tailMap(prefix, true)
+                : sorted().tailMap(Timers.storedName(after), false);
+        List<Timer> page = new ArrayList<>();
+        // A stream would first count the rest.
+        for (Timer timer : rest.values()) {
+            if (page.size() == count || !timer.name().startsWith(prefix)) {
+                break;
             }
+            page.add(timer);
         }
-        return first.values().iterator();
+        return page.iterator();
+    }
+
+    private NavigableMap<String, Timer> sorted() {
+        if (byName instanceof NavigableMap<String, Timer> sorted) {
+            return sorted;
+        }
+        NavigableMap<String, Timer> sorted = new TreeMap<>(nameOrder);
+        sorted.putAll(byName);
+        byName = sorted;
+        return sorted;
     }
 
     /** Returns the timers of each kind in their order. */
@@ -147,7 +178,7 @@ final class TimerSet implements TimerStore {
     }
 
     void clear() {
-        byName.clear();
+        byName = new HashMap<>();
         byLogTime.clear();
         byLeaseTime.clear();
         bytes = 0;
