@@ -15,7 +15,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +52,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private final Scrapes scrapes;
     private final HttpServer server;
     private final ExchangeThreads threads;
+    private final Map<String, Function<String, Probe>> probes = new ConcurrentHashMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private HttpEndpoint(Node node, Scrapes scrapes, HttpServer server, Duration timeout) {
@@ -112,6 +118,18 @@ public final class HttpEndpoint implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Adds a route for a probe that expects another path or text, and returns this endpoint. The built-in routes stay.
+     *
+     * @param passes gets the query of the URL, or an empty string. It must not block
+     * @param passed the answer with the status 200
+     * @param failed the answer with the status 503
+     */
+    public HttpEndpoint probe(String path, Predicate<String> passes, String passed, String failed) {
+        probes.put(path, query -> passes.test(query) ? new Probe(true, passed) : new Probe(false, failed));
+        return this;
+    }
+
     private List<Probe.Subject> subjects() {
         List<PartitionMetrics> followed = List.copyOf(scrapes.followed());
         Stream<Replica> others = node.groups().values().stream()
@@ -127,8 +145,20 @@ public final class HttpEndpoint implements AutoCloseable {
                 case "/metrics" -> answer(exchange, 200, scrapes.text());
                 case "/live", "/livez" -> answer(exchange, Probe.live(subjects()));
                 case "/ready", "/readyz" -> answer(exchange, Probe.ready(subjects()));
-                default -> answer(exchange, 404, "use /metrics, /live or /ready\n");
+                default -> answerAdded(exchange);
             }
+        }
+    }
+
+    private void answerAdded(HttpExchange exchange) throws IOException {
+        Function<String, Probe> probe = probes.get(exchange.getRequestURI().getPath());
+        if (probe == null) {
+            answer(exchange, 404, "use /metrics, /live or /ready\n");
+        } else {
+            answer(
+                    exchange,
+                    probe.apply(
+                            Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "")));
         }
     }
 

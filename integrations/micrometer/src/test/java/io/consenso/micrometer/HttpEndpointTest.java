@@ -118,6 +118,16 @@ class HttpEndpointTest {
     }
 
     @Test
+    void anAddedProbeGetsTheQueryAndReplacesNoRoute() throws IOException {
+        http.probe("/health", String::isEmpty, "up", "down").probe("/live", query -> false, "up", "down");
+
+        assertThat(request("GET /health")).isEqualTo("200 up");
+        assertThat(request("GET /health?deep")).isEqualTo("503 down");
+        assertThat(request("GET /health/more")).startsWith("404 ");
+        assertThat(request("GET /live")).isEqualTo("200 live\n");
+    }
+
+    @Test
     void probesAndMetricsFollowTheGroupsOfTheNode() throws IOException {
         http.registry().counter("orders").increment();
         String ready = "consenso_ready{group=\"second\",node=\"n1\"} ";

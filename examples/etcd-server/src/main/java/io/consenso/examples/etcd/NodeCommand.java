@@ -3,6 +3,7 @@
 package io.consenso.examples.etcd;
 
 import io.consenso.ConsensusException;
+import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Standing;
@@ -119,7 +120,12 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
                     .options(ReplicaOptions.builder().servesClients(true).build())
                     .listener(this);
             for (Url url : flags.metricsUrls()) {
-                parts.add(Monitoring.serve(node, url.address()));
+                parts.add(Monitoring.serve(node, url.address()))
+                        .probe(
+                                "/health",
+                                query -> isHealthy(node, query),
+                                "{\"health\":\"true\"}",
+                                "{\"health\":\"false\"}");
             }
             Replica replica = parts.add(Autopilot.start(builder, () -> flags.wanted(members(node)), autopilot))
                     .replica();
@@ -131,6 +137,13 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
             LOG.info("{}: serves {}, with its data in {}", flags.name, flags.clientUrls(), data);
             throw halted();
         }
+    }
+
+    /** The liveness probe of kubeadm is serializable, so that a member without a majority is not restarted. */
+    private static boolean isHealthy(Node node, String query) {
+        return node.groups().values().stream()
+                .map(Replica::health)
+                .anyMatch(query.contains("serializable=true") ? Health::isLive : Health::isReady);
     }
 
     /** gRPC would print a stack trace whenever a client speaks HTTP/1, or cancels a call that it has not read. */

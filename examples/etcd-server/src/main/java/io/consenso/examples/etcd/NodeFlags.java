@@ -65,7 +65,7 @@ final class NodeFlags {
     @Option(names = "--initial-cluster-token", description = "The name of the cluster; etcd-cluster by default.")
     private String token = "etcd-cluster";
 
-    @Option(names = "--listen-metrics-urls", description = "Where to serve /metrics, /livez and /readyz.")
+    @Option(names = "--listen-metrics-urls", description = "Where to serve /metrics, /health, /livez and /readyz.")
     private String metricsUrls = "";
 
     @Option(names = "--cert-file", description = "The certificate for client URLs with https.")

@@ -91,6 +91,18 @@ class OperationTest {
     }
 
     @Test
+    void aMemberWithoutAMajorityPassesOnlyTheSerializableProbe() throws Exception {
+        int metrics = port('d', 0);
+        LocalProcess alone = launch('a', cluster("ab") + " --listen-metrics-urls http://127.0.0.1:" + metrics);
+        Programs.awaitOutput(alone, "waits for an answer from [b]");
+
+        assertThat(Programs.get(metrics, "/health")).startsWith("HTTP/1.1 503").endsWith("\n{\"health\":\"false\"}");
+        assertThat(Programs.get(metrics, "/health?serializable=false")).startsWith("HTTP/1.1 503");
+        assertThat(Programs.get(metrics, "/health?exclude=NOSPACE&serializable=true"))
+                .startsWith("HTTP/1.1 200");
+    }
+
+    @Test
     void theRecipesOfEtcdctlWork() throws Exception {
         start("ab", "");
         String a = "etcdctl --endpoints=127.0.0.1:" + port('a', 0) + " ";

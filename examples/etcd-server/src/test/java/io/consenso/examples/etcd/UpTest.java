@@ -37,6 +37,9 @@ class UpTest {
                     .hasSize(3)
                     .allMatch(line -> line.contains("is healthy"));
             assertThat(Programs.get(port + 2, "/livez")).startsWith("HTTP/1.1 200");
+            assertThat(Programs.get(port + 2, "/health"))
+                    .startsWith("HTTP/1.1 200")
+                    .endsWith("\n{\"health\":\"true\"}");
             assertThat(Programs.get(port + 2, "/metrics")).contains("group=\"etcd\"");
             assertThat(Programs.get(port, "/health")).doesNotStartWith("HTTP/1.1 200");
             Path log = directory.resolve("data/a.log");
