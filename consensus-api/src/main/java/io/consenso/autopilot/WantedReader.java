@@ -29,6 +29,7 @@ final class WantedReader {
     private static final long QUICK_NANOS = Duration.ofMillis(1).toNanos();
 
     private final WantedMembers source;
+    private final Optional<ApprovedMembers> announcing;
     private final Transport transport;
     private final Host host;
     private final AutopilotOptions options;
@@ -54,6 +55,7 @@ final class WantedReader {
     WantedReader(String name, WantedMembers source, Node node, AutopilotOptions options) {
         this.source = source;
         this.options = options;
+        announcing = source instanceof ApprovedMembers approving ? Optional.of(approving) : Optional.empty();
         transport = node.transport();
         host = node.host();
         lane = host.lane(name + "-wanted-members");
@@ -64,11 +66,9 @@ final class WantedReader {
     /** Runs the task when the list changes, and when it has settled. */
     void follow(Runnable onChange) {
         followers.add(onChange);
-        if (source instanceof ApprovedMembers approving) {
-            approving.onChange(() -> {
-                var unused = readNow();
-            });
-        }
+        announcing.ifPresent(approving -> approving.onChange(() -> {
+            var unused = readNow();
+        }));
         var unused = readNow();
         Repetition.after(lane, options.settleNanos(), () -> readThen(onChange));
     }
@@ -109,7 +109,7 @@ final class WantedReader {
 
     /** Returns whether the source must be read in each interval, because it does not announce its changes. */
     boolean isPolled() {
-        return !(source instanceof ApprovedMembers);
+        return announcing.isEmpty();
     }
 
     /** Makes up for a read that has failed or came too early, if no poll does. Call it regularly. */
