@@ -56,7 +56,7 @@ Init ==
   /\ duty = [n \in Nodes |-> IF n \in Founders THEN [index |-> 1, wanted |-> Founders] ELSE NoDuty]
   /\ list = duty
   /\ closing = [n \in Nodes |-> None]
-  /\ row = [index |-> 1, wanted |-> Founders, lost |-> {}, isConfirmed |-> TRUE]
+  /\ row = [index |-> 1, wanted |-> Founders, lost |-> {}, isConfirmed |-> TRUE, isInDoubt |-> FALSE]
   /\ said = [n \in Nodes |-> IF n \in Founders THEN "data" ELSE "nothing"]
   /\ target = Founders
   /\ budget = [plans |-> Plans, faults |-> Faults]
@@ -144,10 +144,16 @@ LostHolders(voters) ==
   LET former == Holders \cup row.lost
   IN IF row.isConfirmed /\ voters \subseteq former THEN (IF voters = row.wanted THEN row.lost ELSE former) \ voters ELSE {}
 
+(* Steps.withDoubt. Only readiness depends on it, so the other checks turn it off. *)
+Doubts == TRUE
+Forgets(named) == ~row.isConfirmed \/ ~(row.wanted \ Holders \subseteq named)
+IsInDoubt(named) == row.isInDoubt \/ (Doubts /\ Forgets(named))
+
 Correct(i) ==
   /\ ~IsOld(i)
   /\ row' = IF IsExplained(log[i].voters) THEN [row EXCEPT !.index = i, !.lost = LostHolders(log[i].voters)]
-            ELSE [index |-> i, wanted |-> log[i].voters, lost |-> LostHolders(log[i].voters), isConfirmed |-> TRUE]
+            ELSE [index |-> i, wanted |-> log[i].voters, lost |-> LostHolders(log[i].voters), isConfirmed |-> TRUE,
+                  isInDoubt |-> IsInDoubt(log[i].voters)]
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
 (* Steps. A lost copy returns to its node, with or without a plan, unless another node comes in its place. *)
@@ -159,7 +165,7 @@ IsAdded == row.wanted \subseteq Holders
 Kept == Holders
 MayJoin(n) == said[n] = "nothing" \/ (n \in Holders \ Silent)
 
-TakeBack == row' = [row EXCEPT !.wanted = (@ \ Surplus) \cup Kept]
+TakeBack == row' = [row EXCEPT !.wanted = (@ \ Surplus) \cup Kept, !.isInDoubt = Doubts]
 
 Grow ==
   \E n \in Aim \ row.wanted :
@@ -176,6 +182,16 @@ Step ==
   /\ \E n \in Nodes : said[n] \in {"empty", "data"}
   /\ IF Surplus \ Holders # {} THEN TakeBack
      ELSE IF Cardinality(row.wanted) > Cardinality(Aim) THEN Shrink ELSE Grow
+  /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
+
+(* Survey.clearsDoubt and HeldReplica.describe. The number of the doubt shows that a report is newer than the list. *)
+FollowsRow(n) == list[n].wanted = row.wanted
+Clears(n) == copy[n] > Empty /\ FollowsRow(n) /\ MembersAt(copy[n]) \subseteq Holders \cup row.wanted
+
+ClearDoubt ==
+  /\ row.isInDoubt /\ row.isConfirmed
+  /\ LET clearing == {n \in Holders \ away : Clears(n)} IN IsMajority(clearing, Holders) /\ clearing \cap InSync # {}
+  /\ row' = [row EXCEPT !.isInDoubt = FALSE]
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
 (* Steps.withEligibleLost: a node that the plan does not use may have left the wanted members. *)
@@ -237,17 +253,17 @@ Deliver(message) ==
         ELSE /\ Visit({n \in nodes \ away : closing[n] = None}, LAMBDA n : message.content[n])
              /\ UNCHANGED said
 
-(* MissingCopies. A verdict counts only for the run of the node that has reported. EarlierMoves covers a new voter
-   that the row still wants. A step takes longer to take back than a report, so then another copy has named the voter. *)
+(* MissingCopies. A verdict counts only for the run of the node that has reported. *)
 HasReported(n) == said[n] = Holding(n)
 IsNamedAsLost(n) == n \in row.lost
 LacksItsCopy(n) == n \in Holders /\ said[n] # "data"
-IsNewVoter(n) == n \in (Voters \cup decided) \ Holders
+IsJoining(n) == n \in row.wanted \ Holders
+MayHaveOtherVoters == row.isInDoubt
 IsUnexplained == ~row.isConfirmed \/ Cardinality(Holders) + Cardinality(row.lost) < Copies
 
 BecomeReady(n) ==
   /\ HasReported(n)
-  /\ ~(IsNamedAsLost(n) \/ LacksItsCopy(n) \/ IsNewVoter(n) \/ IsUnexplained)
+  /\ ~(IsNamedAsLost(n) \/ LacksItsCopy(n) \/ IsJoining(n) \/ MayHaveOtherVoters \/ IsUnexplained)
   /\ unfilled' = unfilled \ {n}
   /\ UNCHANGED <<group, away, copy, agents, directory, late, budget, past>>
 
@@ -317,7 +333,8 @@ EndController ==
   /\ UNCHANGED <<group, away, copy, agents, target, past>>
 
 (* Round.isConfirmed: the restored directory has another history. *)
-Restored(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, lost |-> {}, isConfirmed |-> FALSE]
+Restored(i) ==
+  [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, lost |-> {}, isConfirmed |-> FALSE, isInDoubt |-> FALSE]
 MayRestore == TRUE
 
 Delay(nodes) ==
@@ -341,7 +358,7 @@ Fault ==
 Progress ==
   \/ \E n \in unfilled \ away : BecomeReady(n)
   \/ /\ UNCHANGED unfilled
-     /\ \/ Partition \/ Step \/ Correct(Last)
+     /\ \/ Partition \/ Step \/ Correct(Last) \/ ClearDoubt
         \/ \E nodes \in Batches : Exchange(nodes)
         \/ \E n \in Nodes \ away : BeginToClose(n) \/ CloseAndDelete(n)
         \/ \E message \in late : Deliver(message)

@@ -23,7 +23,8 @@ NoTickets(message, nodes) == ~message.isReport /\ DOMAIN message.content \cap no
 
 NoSequence(message, nodes) == message.isReport /\ DOMAIN message.content \cap nodes # {}
 
-TrustsBackup(i) == [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, lost |-> {}, isConfirmed |-> TRUE]
+TrustsBackup(i) ==
+  [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, lost |-> {}, isConfirmed |-> TRUE, isInDoubt |-> FALSE]
 
 TrustsEmptyReport(voters) ==
   \A n \in (Holders \cap row.wanted) \ voters : said[n] \in {"nothing", "empty"} /\ voters \subseteq row.wanted
@@ -31,8 +32,6 @@ TrustsEmptyReport(voters) ==
 ExplainsAll(voters) == row.isConfirmed
 
 OnlyThePlan == target
-
-OnlyIfWanted(n) == n \in row.wanted \ Holders /\ (row.index # Last \/ decided # {})
 
 (* No flaw, but a bound: no autopilot has anything to do. *)
 IsAtRest == decided = {} /\ Joining = {} /\ \A n \in Voters : list[n].wanted = Voters

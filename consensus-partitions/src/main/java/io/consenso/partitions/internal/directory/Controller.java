@@ -59,7 +59,6 @@ public final class Controller {
     private final String self;
     private final Reports reports;
     private final Map<String, Versioned> assignments = new HashMap<>();
-    private final EarlierMoves earlierMoves = new EarlierMoves();
     private long lastVersion;
     private long listSinceNanos;
     private boolean isProposing;
@@ -182,7 +181,6 @@ public final class Controller {
             Plan next = plan.filter(known -> known.zones().equals(zones)).orElseGet(() -> Plan.of(round, zones, rows));
             plan = Optional.of(round.isFounded() ? next.withLeaders(round, rows) : next);
         }
-        earlierMoves.follow(round);
         publish(new Overview(round, plan, obstacle));
         log(round, nodes, new Steps(round, plan, nodes, zones.keySet()).apply(rows));
     }
@@ -222,7 +220,7 @@ public final class Controller {
 
     private void publish(Overview next) {
         overview = Optional.of(next);
-        Map<String, Assignment> now = next.assignments(earlierMoves);
+        Map<String, Assignment> now = next.assignments();
         assignments.keySet().retainAll(now.keySet());
         now.forEach((node, assignment) -> assignments.compute(
                 node,

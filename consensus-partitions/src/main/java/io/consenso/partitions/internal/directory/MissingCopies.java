@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Decides when a node that has started may become ready: when each copy that it has lost is replaced. So a rollout that waits
- * for each node never takes the data of a majority.
+ * Decides when a node that has started may become ready, so that a rollout never takes the data of a majority.
  *
- * <p>A new disk does not know what the old one had. So it also waits for each group whose row cannot tell who lacks a copy.
+ * <p>The rule: a node waits for each group that may count on a copy which the node lacks. A new disk does not know what the
+ * old one had. So it waits for each move to it, and for each row that cannot tell who lacks a copy. Only the committed row
+ * can rule a node out; a report that is missing or outdated cannot.
  */
 final class MissingCopies {
     /** A directory of this size survives the loss of a disk. */
@@ -27,23 +27,21 @@ final class MissingCopies {
     private final Round round;
     private final Survey survey;
     private final Optional<Plan> plan;
-    private final EarlierMoves earlierMoves;
-    private final List<String> newDisks;
+    private final Set<String> newDisks;
     private final List<String> arrived;
     private final int agreedCopies;
 
     /** Returns why nodes must wait, by node. Examines no row if all of them have had their answer. */
-    static Map<String, String> reasons(Round round, Optional<Plan> plan, EarlierMoves earlierMoves) {
+    static Map<String, String> reasons(Round round, Optional<Plan> plan) {
         Set<String> waiting = Set.copyOf(round.survey().nodesWhere(state -> !state.getHasAllCopies()));
-        return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan, earlierMoves).reasons(waiting);
+        return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan).reasons(waiting);
     }
 
-    private MissingCopies(Round round, Optional<Plan> plan, EarlierMoves earlierMoves) {
+    private MissingCopies(Round round, Optional<Plan> plan) {
         this.round = round;
         this.plan = plan;
-        this.earlierMoves = earlierMoves;
         survey = round.survey();
-        newDisks = survey.nodesWhere(state -> !state.getFilled());
+        newDisks = new HashSet<>(survey.nodesWhere(state -> !state.getFilled()));
         arrived = round.nodes().values().stream()
                 .filter(NodeEntry::getJoined)
                 .map(NodeEntry::getId)
@@ -60,9 +58,13 @@ final class MissingCopies {
             Row row = round.table().row(partition);
             // A partition without any data has nothing to lose, and only its holders wait for a backup.
             if (!hasHeardAll || hasData(partition)) {
-                awaited(row).stream()
-                        .filter(waiting::contains)
-                        .forEach(node -> reasons.computeIfAbsent(node, first -> reason(row, first)));
+                for (String node : awaited(row)) {
+                    // One reason is enough, so later rows pass over fewer nodes.
+                    newDisks.remove(node);
+                    if (waiting.contains(node)) {
+                        reasons.computeIfAbsent(node, first -> reason(row, first));
+                    }
+                }
             }
         }
         return reasons;
@@ -78,10 +80,10 @@ final class MissingCopies {
         }
         Set<String> nodes = new HashSet<>(row.getLostList());
         nodes.addAll(Table.without(row.getHoldersList(), survey.at(row.getPartition(), Holding.Stage.MEMBER)));
-        newVoters(row).filter(newDisks::contains).forEach(nodes::add);
-        newDisks.stream()
-                .filter(node -> earlierMoves.contains(survey.run(node), row))
-                .forEach(nodes::add);
+        Table.joining(row).stream().filter(newDisks::contains).forEach(nodes::add);
+        if (row.getDoubt() != 0) {
+            nodes.addAll(newDisks);
+        }
         if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
             plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
@@ -89,13 +91,6 @@ final class MissingCopies {
                     .ifPresent(nodes::addAll);
         }
         return nodes;
-    }
-
-    /** Returns the nodes that may vote although the row lacks them. A step may have been taken back too late. */
-    private Stream<String> newVoters(Row row) {
-        return survey.of(row.getPartition()).values().stream()
-                .flatMap(copy -> copy.getNewVotersList().stream())
-                .filter(node -> !row.getHoldersList().contains(node));
     }
 
     /** Otherwise the number of copies is new, and the group cannot grow. */

@@ -144,7 +144,7 @@ final class Overview {
     }
 
     /** Returns for each node that answers the rows of the partitions that it has or should have. */
-    Map<String, Assignment> assignments(EarlierMoves earlierMoves) {
+    Map<String, Assignment> assignments() {
         boolean mayFound = Steps.mayFound(round);
         Map<String, List<Duty>> duties = new TreeMap<>();
         survey.nodes().keySet().forEach(node -> duties.put(node, new ArrayList<>()));
@@ -158,7 +158,7 @@ final class Overview {
             }
         }
         List<NodeEntry> directory = round.table().nodesOf(Names.DIRECTORY);
-        Map<String, String> missing = MissingCopies.reasons(round, plan, earlierMoves);
+        Map<String, String> missing = MissingCopies.reasons(round, plan);
         Map<String, Assignment> assignments = new TreeMap<>();
         duties.forEach((node, own) -> assignments.put(
                 node,
@@ -184,6 +184,7 @@ final class Overview {
                 .setMembersIndex(row.getMembersIndex())
                 .addAllHolders(row.getHoldersList())
                 .addAllWanted(row.getWantedList())
+                .setDoubt(row.getDoubt())
                 .setMayFound(mayFound && partition != Names.DIRECTORY && !survey.hasGroup(partition));
         if (row.hasIdentity() && !row.getRestoring()) {
             duty.setIdentity(row.getIdentity()).addAllFormer(row.getFormerList());

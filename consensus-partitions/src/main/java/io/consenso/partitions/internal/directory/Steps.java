@@ -30,6 +30,7 @@ final class Steps {
     private final Map<String, NodeEntry> nodes;
     private final Set<String> eligible;
     private final boolean mayFound;
+    private final boolean isFounded;
 
     /** Orders lists. Zones count first, so that the partition survives the loss of one after each step. */
     private final Comparator<List<String>> spread;
@@ -37,7 +38,7 @@ final class Steps {
     private final Map<String, Integer> receiving = new HashMap<>();
     private final Map<String, Integer> sending = new HashMap<>();
 
-    /** The nodes that have not reported a copy that they should receive. */
+    /** The nodes that have not reported a copy that they should receive, and the new disks, which wait for each move. */
     private final Set<String> starting = new HashSet<>();
 
     Steps(Round round, Optional<Plan> plan, Map<String, NodeEntry> nodes, Set<String> eligible) {
@@ -47,6 +48,8 @@ final class Steps {
         this.eligible = eligible;
         survey = round.survey();
         mayFound = mayFound(round);
+        isFounded = round.isFounded();
+        starting.addAll(survey.nodesWhere(state -> isFounded && !state.getFilled()));
         spread = Comparator.comparingLong(this::pairsInOneZone)
                 .thenComparingLong(this::silent)
                 .thenComparingLong(
@@ -69,7 +72,7 @@ final class Steps {
         SortedMap<Integer, Row> next = new TreeMap<>();
         rows.stream()
                 .sorted(Comparator.comparingLong(this::answeringHolders))
-                .forEachOrdered(row -> next.put(row.getPartition(), step(withEligibleLost(row))));
+                .forEachOrdered(row -> next.put(row.getPartition(), withDoubt(step(withEligibleLost(row)))));
         return List.copyOf(next.values());
     }
 
@@ -91,6 +94,25 @@ final class Steps {
         return row.toBuilder().clearLost().addAllLost(lost).build();
     }
 
+    /**
+     * A list that was taken back, or that a restored directory has forgotten, may still add a voter. That ends when the leader
+     * and a majority follow the present list, because each change needs the agreement of a majority.
+     */
+    private Row withDoubt(Row row) {
+        Row stored = round.table().row(row.getPartition());
+        boolean forgets = round.isConfirmed(stored)
+                ? !Table.named(row).containsAll(Table.joining(stored))
+                : round.isConfirmed(row);
+        if (forgets && isFounded) {
+            return row.toBuilder()
+                    .setDoubt(round.identity().getHistoryId() + round.table().version() + 1)
+                    .build();
+        }
+        return row.getDoubt() != 0 && survey.clearsDoubt(row)
+                ? row.toBuilder().clearDoubt().build()
+                : row;
+    }
+
     private Row step(Row row) {
         Optional<List<String>> target = target(row);
         if (mayFound && row.getPartition() != Names.DIRECTORY && !survey.hasGroup(row.getPartition())) {
@@ -107,7 +129,7 @@ final class Steps {
     private Optional<List<String>> target(Row row) {
         List<String> refilled = Table.refilled(row);
         boolean refills = row.getLostList().stream().anyMatch(node -> refilled.contains(node) && survey.answers(node))
-                && round.isFounded();
+                && isFounded;
         return refills ? Optional.of(refilled) : plan.map(known -> known.target(row.getPartition()));
     }
 

@@ -82,6 +82,18 @@ final class Survey {
                 .map(Map.Entry::getKey);
     }
 
+    /** Returns whether the leader and a majority of the holders have answered the present doubt of the row. */
+    boolean clearsDoubt(Row row) {
+        List<String> clearing = row.getHoldersList().stream()
+                .filter(node -> of(row.getPartition())
+                                .getOrDefault(node, Holding.getDefaultInstance())
+                                .getClearedDoubt()
+                        == row.getDoubt())
+                .toList();
+        return 2 * clearing.size() > row.getHoldersCount()
+                && leader(row).filter(clearing::contains).isPresent();
+    }
+
     boolean isReady(int partition, String node) {
         Holding holding = of(partition).get(node);
         return holding != null && holding.getReady();

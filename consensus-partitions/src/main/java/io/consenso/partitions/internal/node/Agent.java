@@ -327,10 +327,6 @@ final class Agent {
         held.setReadable(held.serves()
                 && isVoter
                 && (duty == null || duty.getWantedList().contains(self)));
-        if (holding.getStage() == Holding.Stage.MEMBER) {
-            holding.addAllNewVoters(
-                    held.newVoters(duty == null ? Duty.getDefaultInstance() : duty, status.membership()));
-        }
         if (duty != null && held.isForeignTo(duty)) {
             foreign.add(partition);
         } else {

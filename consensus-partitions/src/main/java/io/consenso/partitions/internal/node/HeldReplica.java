@@ -39,6 +39,7 @@ final class HeldReplica {
     private volatile boolean serves;
     private volatile boolean isReadable;
     private volatile boolean isStalled;
+    private volatile Duty followed = Duty.getDefaultInstance();
 
     /** Starts the replica. Clients that pass the test are served from {@link #setServes} on. */
     HeldReplica(
@@ -133,23 +134,15 @@ final class HeldReplica {
             return false;
         }
         wanted.follow(duty, addresses);
+        followed = duty;
         return true;
     }
 
-    /** Returns the voters that the duty lacks, also those of a decided change. Older members than the duty's do not count. */
-    List<String> newVoters(Duty duty, Membership members) {
-        if (members.index() < duty.getMembersIndex() || isForeignTo(duty)) {
-            return List.of();
-        }
-        return members
-                .change()
-                .filter(Membership.Change::isDecided)
-                .map(Membership.Change::voters)
-                .orElse(members.voters())
-                .stream()
-                .map(PeerId::value)
-                .filter(voter -> !duty.getHoldersList().contains(voter))
-                .toList();
+    /** Reads the members after the duty, so that they show each change that an earlier list has begun. */
+    private boolean isWithin(Duty duty) {
+        return ids(replica().status().membership().members().keySet()).stream()
+                .allMatch(node -> duty.getHoldersList().contains(node)
+                        || duty.getWantedList().contains(node));
     }
 
     static List<String> ids(Collection<PeerId> nodes) {
@@ -176,6 +169,10 @@ final class HeldReplica {
             holding.setProblem(ForeignText.line(problem, PROBLEM_LENGTH_MAX));
         }
         replica().identity().map(Identities::encode).ifPresent(holding::setIdentity);
+        Duty duty = followed;
+        if (duty.getDoubt() != 0 && phase == Standing.Phase.MEMBER && isWithin(duty)) {
+            holding.setClearedDoubt(duty.getDoubt());
+        }
         Membership members = status.membership();
         if (phase == Standing.Phase.MEMBER
                 && isCommitted(status)

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** What this node should do. The part that must survive a restart is stored first. Only the lane of the agent follows. */
 final class Orders {
@@ -28,12 +27,10 @@ final class Orders {
     private volatile List<NodeEntry> promised = List.of();
     private volatile Map<Integer, Duty> duties = Map.of();
     private volatile Optional<String> failure = Optional.empty();
+    private volatile Optional<String> missingCopy;
 
-    /**
-     * What this run of the node waits for. Null if nothing is known yet. The empty text is final: copies that are missed later
-     * do not count, because all nodes may get some at the same time.
-     */
-    private volatile @Nullable String missingCopy;
+    /** It stays true for this run. Copies that are missed later do not count, because all nodes may get some at once. */
+    private volatile boolean hasAllCopies;
 
     // Lane only.
     private Given followed = given;
@@ -47,8 +44,8 @@ final class Orders {
         this.replicas = replicas;
         this.inventory = inventory;
         missingCopy = store.record().getFilled()
-                ? null
-                : "has a new disk, and waits until the directory has checked its copies";
+                ? Optional.empty()
+                : Optional.of("has a new disk, and waits until the directory has checked its copies");
     }
 
     void give(Optional<Identity> directory, Assignment assignment) {
@@ -77,12 +74,12 @@ final class Orders {
 
     /** Returns what the directory makes this node wait for after its start. */
     Optional<String> missingCopy() {
-        return Optional.ofNullable(missingCopy).filter(text -> !text.isEmpty()).map(ForeignText::line);
+        return missingCopy;
     }
 
     /** Returns whether the directory has found, since the start, that this node lacks no copy. */
     boolean hasAllCopies() {
-        return "".equals(missingCopy);
+        return hasAllCopies;
     }
 
     /** Makes the last assignment valid, and returns the partitions for which that changes something. */
@@ -109,7 +106,7 @@ final class Orders {
         assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
         NodeRecord record = store.record();
         Map<Integer, Long> confirmed = store.confirmed();
-        boolean isVerdict = !hasAllCopies() && assignment.getFounded() && assignment.getRun() == inventory.run();
+        boolean isVerdict = !hasAllCopies && assignment.getFounded() && assignment.getRun() == inventory.run();
         boolean isFilled = isVerdict && assignment.getMissingCopy().isEmpty();
         if (orders.directory().isPresent()) {
             store.follow(orders.directory().get(), assignment.getFounded(), isFilled, confirmations(assignment));
@@ -127,7 +124,8 @@ final class Orders {
         addresses = named;
         duties = next;
         if (isVerdict) {
-            missingCopy = assignment.getMissingCopy();
+            missingCopy = isFilled ? Optional.empty() : Optional.of(ForeignText.line(assignment.getMissingCopy()));
+            hasAllCopies = isFilled;
         }
         return concerned;
     }
