@@ -526,7 +526,12 @@ public final class ReplicaOptions {
             return this;
         }
 
-        /** Sets how many queries of a {@link io.consenso.ViewableState} run at the same time. Default: 8. */
+        /**
+         * Sets how many queries of a {@link io.consenso.ViewableState} run at the same time. Default: 8.
+         *
+         * <p>A remote {@code Coordination} needs a query to renew its lease. A limit above 1 counts such queries
+         * separately. With a limit of 1, they wait for the others, so slow queries can cost a remote client its locks.
+         */
         public Builder parallelQueriesMax(int queries) {
             parallelQueriesMax = queries;
             return this;

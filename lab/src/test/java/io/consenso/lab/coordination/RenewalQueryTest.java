@@ -52,6 +52,9 @@ class RenewalQueryTest {
             ReplicaOptions.builder().servesClients(true).parallelQueriesMax(LANES);
     private final NodeOptions.Builder nodeOptions = NodeOptions.builder();
     private Duration queryTime = Duration.ofMillis(10);
+    private Duration renewalTime = Duration.ZERO;
+    private int running;
+    private int runningMax;
     private SimulatedCluster<Slow> cluster;
     private SimulatedNode member;
     private Replica replica;
@@ -110,11 +113,28 @@ class RenewalQueryTest {
     @Test
     void theRenewalsOfManyHoldersPassTogether() {
         start(new Slow());
-        List<Grant> held = IntStream.range(0, 12)
-                .mapToObj(i -> acquire(connect("holder" + i)))
-                .toList();
+        List<Grant> held = acquireMany(12);
         queryTime = Duration.ofMillis(100);
         assertOutlast(held, burst(member, 25, () -> replica.query(SLOW)));
+    }
+
+    @Test
+    void slowViewsAnswerTheRenewalsOfManyHoldersInParallel() {
+        options.parallelQueriesMax(8);
+        start(new Viewable());
+        List<Grant> held = acquireMany(8);
+        renewalTime = Duration.ofMillis(100);
+        assertOutlast(held, List.of());
+    }
+
+    @Test
+    void aLimitOfOneQueryOnViewsIncludesRenewals() {
+        options.parallelQueriesMax(1);
+        start(new Viewable());
+        Grant held = acquire(connect("holder"));
+        queryTime = Duration.ofMillis(100);
+        assertOutlast(List.of(held), burst(member, 4, () -> replica.query(SLOW)));
+        assertThat(runningMax).isEqualTo(1);
     }
 
     @Test
@@ -163,11 +183,10 @@ class RenewalQueryTest {
     }
 
     private Bytes answer(Bytes query) {
-        if (!query.equals(SLOW)) {
-            return machine.query(query);
-        }
-        member.takes(queryTime);
-        return Bytes.EMPTY;
+        runningMax = Math.max(runningMax, ++running);
+        member.takes(query.equals(SLOW) ? queryTime : renewalTime);
+        running--;
+        return query.equals(SLOW) ? Bytes.EMPTY : machine.query(query);
     }
 
     private void start(Slow state) {
@@ -187,6 +206,12 @@ class RenewalQueryTest {
                 node.call(() -> CompletableFuture.completedFuture(new Remote(
                         node, Client.open(node.transport(), "default", ClientOptions.defaults(), node.host())))),
                 LIMIT);
+    }
+
+    private List<Grant> acquireMany(int holders) {
+        return IntStream.range(0, holders)
+                .mapToObj(i -> acquire(connect("holder" + i)))
+                .toList();
     }
 
     private Grant acquire(Remote remote) {

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class ParallelQueries {
     private final ReplicaContext context;
     private final String label;
-    private final int lanesMax;
 
     // Guarded by this.
     private final ArrayDeque<Query> waiting = new ArrayDeque<>(0);
@@ -45,10 +44,9 @@ final class ParallelQueries {
     }
 
     /** @param label stands between the name of the replica and the number in the name of a lane */
-    ParallelQueries(ReplicaContext context, String label, int lanesMax) {
+    ParallelQueries(ReplicaContext context, String label) {
         this.context = context;
         this.label = label;
-        this.lanesMax = lanesMax;
     }
 
     void submit(Query query) {
@@ -67,7 +65,7 @@ final class ParallelQueries {
         if (isStarting || waiting.isEmpty()) {
             return;
         }
-        if (idle.isEmpty() && lanes.size() < lanesMax) {
+        if (idle.isEmpty() && lanes.size() < context.options().parallelQueriesMax()) {
             Host.Lane another = context.host().lane(context.name() + label + (lanes.size() + 1));
             lanes.add(another);
             idle.push(another);

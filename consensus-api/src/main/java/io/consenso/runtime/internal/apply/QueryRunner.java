@@ -54,18 +54,28 @@ final class QueryRunner {
         }
     }
 
-    /** @param renewals has a lane of its own, because slow queries may keep all the others busy */
-    private record ViewLanes(Views views, ParallelQueries ordinary, ParallelQueries renewals) {
+    /**
+     * Renewals have lanes of their own, because slow queries may keep all the others busy. With a limit of one query, they
+     * have none, because the view may depend on that limit in place of a lock.
+     */
+    private record ViewLanes(
+            Views views, ParallelQueries ordinary, @Nullable ParallelQueries renewals) {
         static ViewLanes of(ReplicaContext context, Views views) {
             return new ViewLanes(
                     views,
-                    new ParallelQueries(context, "-query-", context.options().parallelQueriesMax()),
-                    new ParallelQueries(context, "-renewal-", 1));
+                    new ParallelQueries(context, "-query-"),
+                    context.options().parallelQueriesMax() == 1 ? null : new ParallelQueries(context, "-renewal-"));
+        }
+
+        ParallelQueries forQuery(Read read) {
+            return renewals != null && read.renewsLease() ? renewals : ordinary;
         }
 
         void forEach(Consumer<ParallelQueries> action) {
             action.accept(ordinary);
-            action.accept(renewals);
+            if (renewals != null) {
+                action.accept(renewals);
+            }
         }
     }
 
@@ -174,8 +184,7 @@ final class QueryRunner {
 
     private void answerFromView(ViewLanes lanes, Read read, long appliedIndex) {
         try {
-            ViewQuery query = new ViewQuery(read, lanes.views().acquire(appliedIndex));
-            (read.renewsLease() ? lanes.renewals() : lanes.ordinary()).submit(query);
+            lanes.forQuery(read).submit(new ViewQuery(read, lanes.views().acquire(appliedIndex)));
         } catch (Throwable t) {
             reads.leave(read);
             endOnApplyLane(read, t, 0, failing);
