@@ -138,6 +138,20 @@ class RenewalQueryTest {
     }
 
     @Test
+    void renewalsGetHalfOfTheTimeBesideQueriesThatAreLongerThanASlice() {
+        start(new Slow());
+        Remote holders = connect("holders");
+        queryTime = Duration.ofMillis(250);
+        renewalTime = Duration.ofMillis(10);
+        var queries = burst(member, 12, () -> replica.query(SLOW));
+        Bytes renewal = Bytes.wrap(new byte[0]);
+        var renewals = burst(holders.node(), 100, () -> LibraryCalls.renew(renewal, holders.client()::query));
+        simulation.run(Duration.ofMillis(2_600));
+        assertThat(renewals).allMatch(CompletableFuture::isDone);
+        assertThat(queries.get(4)).isDone();
+    }
+
+    @Test
     void aFullQueueOfRemoteQueriesCostsNoLock() {
         options.pendingMax(8, 16 << 20);
         start(new Slow());

@@ -18,11 +18,11 @@ import java.util.function.Predicate;
 final class QuerySlices {
     private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final ArrayDeque<Read> others = new ArrayDeque<>();
-    private final ArrayDeque<Read> renewing = new ArrayDeque<>();
+    private final ArrayDeque<Read> others = new ArrayDeque<>(0);
+    private final ArrayDeque<Read> renewing = new ArrayDeque<>(0);
     private long leftNanos = SLICE_NANOS;
 
-    /** How much longer the renewals have run than the queries that waited for them. */
+    /** How much longer the renewals have run than the queries that waited for them. Negative after a long query. */
     private long aheadNanos;
 
     void add(List<Read> queries) {
@@ -42,7 +42,14 @@ final class QuerySlices {
 
     /** Counts the time of a query. Returns whether that ends the slice. */
     boolean spend(Read read, long nanos) {
-        aheadNanos = others.isEmpty() ? 0 : Math.max(0, aheadNanos + (read.renewsLease() ? nanos : -nanos));
+        aheadNanos += read.renewsLease() ? nanos : -nanos;
+        // Neither kind saves up time while it has no queries.
+        if (others.isEmpty()) {
+            aheadNanos = Math.min(0, aheadNanos);
+        }
+        if (renewing.isEmpty()) {
+            aheadNanos = Math.max(0, aheadNanos);
+        }
         leftNanos -= nanos;
         return leftNanos <= 0;
     }
