@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A share is therefore exceeded by at most one item, and by the guaranteed bytes of its accounts.
  *
- * <p>The shares for members can be exceeded by one item for each member. A client has the guaranteed bytes twice: for
- * commands and for queries. When the voters of a Multi-Paxos group change, its leader ignores the budget and appends
- * {@code slotsMax} empty entries, which take 128 KiB until they are on disk.
+ * <p>The shares for members can be exceeded by one item for each member. A client has the guaranteed bytes three times:
+ * for commands, for queries, and for queries that renew a lease. When the voters of a Multi-Paxos group change, its leader
+ * ignores the budget and appends {@code slotsMax} empty entries, which take 128 KiB until they are on disk.
  *
  * <p>Thread-safe. No method blocks.
  */

@@ -17,10 +17,13 @@ import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.coordination.service.Grant;
 import io.consenso.examples.Protocol;
 import io.consenso.forwarding.ForwardingState;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.MemoryBudget.Use;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
@@ -41,6 +44,7 @@ class RenewalQueryTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration LEASE = Duration.ofSeconds(1);
     private static final Bytes SLOW = Bytes.ofUtf8("slow");
+    private static final Bytes LARGE = Bytes.wrap(new byte[2_000]);
     private static final int LANES = 2;
 
     /** A query for this index waits until its deadline. */
@@ -55,6 +59,9 @@ class RenewalQueryTest {
     private Duration renewalTime = Duration.ZERO;
     private int running;
     private int runningMax;
+    private int largeAnswers;
+    private int answered;
+    private boolean hasRoom = true;
     private SimulatedCluster<Slow> cluster;
     private SimulatedNode member;
     private Replica replica;
@@ -152,6 +159,32 @@ class RenewalQueryTest {
     }
 
     @Test
+    void renewalsWhoseAnswersFindNoRoomDoNotKeepTheStateMachineBusy() {
+        start(new Slow());
+        List<Remote> holders =
+                IntStream.range(0, 20).mapToObj(i -> connect("holder" + i)).toList();
+        hasRoom = false;
+        fillOutputShare();
+        holders.forEach(holder -> holder.node().run(() -> renewUntilAnswered(holder)));
+        simulation.run(Duration.ofSeconds(1));
+        assertThat(largeAnswers).as("one for each holder, and one in 20 ms").isBetween(20, 20 + 50);
+        hasRoom = true;
+        simulation.run(Duration.ofSeconds(1));
+        assertThat(answered).isEqualTo(holders.size());
+    }
+
+    @Test
+    void answersOfTheHolderThatFindNoRoomCostNoLock() {
+        start(new Slow());
+        Remote holder = connect("holder");
+        Grant held = acquire(holder);
+        hasRoom = false;
+        var refused = burst(holder.node(), 200, () -> holder.client().query(LARGE));
+        assertOutlast(List.of(held), List.of());
+        assertThat(refused).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
     void aFullQueueOfRemoteQueriesCostsNoLock() {
         options.pendingMax(8, 16 << 20);
         start(new Slow());
@@ -191,12 +224,33 @@ class RenewalQueryTest {
         assertOutlast(List.of(), renewals);
     }
 
+    /** Makes the member refuse an answer without room as {@code Overloaded}. */
+    private void fillOutputShare() {
+        MemoryBudget budget = replica.node().budget();
+        budget.open(Use.CLIENT_OUTPUT).acquire(budget.bytesMax(Use.CLIENT_OUTPUT));
+    }
+
+    /** Repeats a refused renewal after the pause of a {@link Coordination}. */
+    private void renewUntilAnswered(Remote holder) {
+        var unused = LibraryCalls.renew(LARGE, holder.client()::query).whenComplete((reply, failure) -> {
+            if (failure == null) {
+                answered++;
+            } else {
+                simulation.after(Duration.ofMillis(20), () -> holder.node().run(() -> renewUntilAnswered(holder)));
+            }
+        });
+    }
+
     /** Repeats a refused query at once, so that it takes any room that becomes free. */
     private void press(Remote remote) {
         var unused = remote.client().query(SLOW, NEVER).whenComplete((reply, failure) -> press(remote));
     }
 
     private Bytes answer(Bytes query) {
+        if (query.equals(LARGE)) {
+            largeAnswers++;
+            return LARGE;
+        }
         runningMax = Math.max(runningMax, ++running);
         member.takes(query.equals(SLOW) ? queryTime : renewalTime);
         running--;
@@ -207,6 +261,12 @@ class RenewalQueryTest {
         cluster = SimulatedCluster.of(simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, () -> state)
                 .options(options.build())
                 .nodeOptions(nodeOptions.build())
+                .transport((node, inner) -> new ForwardingTransport(inner) {
+                    @Override
+                    public boolean hasRoom(PeerId to, long frameBytes) {
+                        return hasRoom || frameBytes < LARGE.length();
+                    }
+                })
                 .start();
         member = cluster.node(cluster.awaitLeader(LIMIT));
         replica = cluster.replica(member.peer()).orElseThrow();

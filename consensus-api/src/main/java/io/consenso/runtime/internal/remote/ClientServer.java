@@ -51,8 +51,6 @@ public final class ClientServer implements Transport.Receiver {
     /** The commands of a client wait at most this long in the transport, where they delay clients of other groups. */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
-    private static final Read.Remote RENEWAL = new Read.Remote(() -> {}, true);
-
     private final ReplicaContext context;
     private final ServedReplica replica;
     private final ReplicaLoop<?> loop;
@@ -62,6 +60,10 @@ public final class ClientServer implements Transport.Receiver {
     private final RemoteCalls calls;
     private final CommandIntake intake;
     private final AnswerRoom room;
+
+    /** Separate, because the length of the answers to other queries says nothing about that of a renewal. */
+    private final AnswerRoom renewalRoom;
+
     private final RemoteFeed feed;
     private final AdminCalls admin;
     private final MemberCalls members;
@@ -93,6 +95,7 @@ public final class ClientServer implements Transport.Receiver {
         calls = new RemoteCalls(context, sessions, memory);
         intake = new CommandIntake(context, replica, loop, admission);
         room = new AnswerRoom(context);
+        renewalRoom = new AnswerRoom(context);
         feed = new RemoteFeed(context, replica);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }
@@ -149,6 +152,7 @@ public final class ClientServer implements Transport.Receiver {
     public void onDisconnect(PeerId peer) {
         pausedAtNanos.remove(peer);
         room.forget(peer);
+        renewalRoom.forget(peer);
         sessions.disconnected(peer);
         timedQueries.forEach((answer, client) -> {
             if (client.equals(peer)) {
@@ -298,8 +302,8 @@ public final class ClientServer implements Transport.Receiver {
         ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
-                case QUERY -> query(client, frame).thenApply(value -> answer(client, Frame.of(value)));
-                case FEED -> feed.read(request.getFeed(), value -> answer(client, value));
+                case QUERY -> query(client, frame).thenApply(value -> answer(client, request, Frame.of(value)));
+                case FEED -> feed.read(request.getFeed(), value -> answer(client, request, value));
                 case STATUS ->
                     (request.hasForwardTo() ? members.forward(request) : admin.execute(request))
                             .thenApply(CallAnswer::new);
@@ -313,9 +317,8 @@ public final class ClientServer implements Transport.Receiver {
     @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
     private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame) {
         ClientQuery query = frame.request().getQuery();
-        // The length of the answers to other queries says nothing about that of a renewal.
-        Read.Remote remote =
-                query.getRenewsLease() ? RENEWAL : new Read.Remote(() -> room.requireForQuery(client), false);
+        AnswerRoom own = roomOf(frame.request());
+        Read.Remote remote = new Read.Remote(() -> own.requireForQuery(client), query.getRenewsLease());
         if (query.getTimeoutNanos() == 0) {
             return replica.query(frame.query(), mode(query), remote);
         }
@@ -367,11 +370,15 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
-    private CallAnswer answer(PeerId client, Frame value) {
+    private CallAnswer answer(PeerId client, ClientRequest request, Frame value) {
         if (sessions.fitsFrame(value.length())) {
-            room.requireForAnswer(client, (int) value.length());
+            roomOf(request).requireForAnswer(client, (int) value.length());
         }
         return withValue(ClientReply.newBuilder(), value);
+    }
+
+    private AnswerRoom roomOf(ClientRequest request) {
+        return request.getQuery().getRenewsLease() ? renewalRoom : room;
     }
 
     private CallAnswer withValue(ClientReply.Builder reply, Frame value) {
