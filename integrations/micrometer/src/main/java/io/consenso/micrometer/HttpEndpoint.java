@@ -6,20 +6,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.consenso.Addresses;
+import io.consenso.ForeignText;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -52,7 +54,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private final Scrapes scrapes;
     private final HttpServer server;
     private final ExchangeThreads threads;
-    private final Map<String, Function<String, Probe>> probes = new ConcurrentHashMap<>();
+    private final Map<String, HttpHandler> routes = new ConcurrentHashMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private HttpEndpoint(Node node, Scrapes scrapes, HttpServer server, Duration timeout) {
@@ -60,6 +62,9 @@ public final class HttpEndpoint implements AutoCloseable {
         this.scrapes = scrapes;
         this.server = server;
         threads = new ExchangeThreads(timeout);
+        route(exchange -> answer(exchange, 200, scrapes.text()), "/metrics");
+        route(exchange -> answer(exchange, Probe.live(subjects())), "/live", "/livez");
+        route(exchange -> answer(exchange, Probe.ready(subjects())), "/ready", "/readyz");
     }
 
     /**
@@ -119,15 +124,32 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /**
-     * Adds a route for a probe that expects another path or text, and returns this endpoint. The built-in routes stay.
+     * Adds a route for a probe that expects another path or text, and returns this endpoint.
      *
-     * @param passes gets the query of the URL, or an empty string. It must not block
+     * @param path such as {@code /health}, without a query or escapes
+     * @param passes gets the query of the URL, or an empty string. It must be thread-safe, and must not block. If it throws,
+     *     the answer has the status 500 and the reason
      * @param passed the answer with the status 200
      * @param failed the answer with the status 503
+     * @throws IllegalArgumentException if the path has another form, is built in, or was added before
      */
     public HttpEndpoint probe(String path, Predicate<String> passes, String passed, String failed) {
-        probes.put(path, query -> passes.test(query) ? new Probe(true, passed) : new Probe(false, failed));
+        Objects.requireNonNull(passes, "passes");
+        Objects.requireNonNull(passed, "passed");
+        Objects.requireNonNull(failed, "failed");
+        if (!path.startsWith("/") || !path.equals(URI.create(path).getPath())) {
+            throw new IllegalArgumentException("\"" + path + "\" is no path such as /health");
+        }
+        route(exchange -> answer(exchange, passes, passed, failed), path);
         return this;
+    }
+
+    private void route(HttpHandler handler, String... paths) {
+        for (String path : paths) {
+            if (routes.putIfAbsent(path, handler) != null) {
+                throw new IllegalArgumentException("the route " + path + " exists already");
+            }
+        }
     }
 
     private List<Probe.Subject> subjects() {
@@ -141,25 +163,27 @@ public final class HttpEndpoint implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            switch (exchange.getRequestURI().getPath()) {
-                case "/metrics" -> answer(exchange, 200, scrapes.text());
-                case "/live", "/livez" -> answer(exchange, Probe.live(subjects()));
-                case "/ready", "/readyz" -> answer(exchange, Probe.ready(subjects()));
-                default -> answerAdded(exchange);
+            HttpHandler route = routes.get(exchange.getRequestURI().getPath());
+            if (route == null) {
+                answer(exchange, 404, "use /metrics, /live or /ready\n");
+            } else {
+                route.handle(exchange);
             }
         }
     }
 
-    private void answerAdded(HttpExchange exchange) throws IOException {
-        Function<String, Probe> probe = probes.get(exchange.getRequestURI().getPath());
-        if (probe == null) {
-            answer(exchange, 404, "use /metrics, /live or /ready\n");
-        } else {
-            answer(
-                    exchange,
-                    probe.apply(
-                            Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "")));
+    private static void answer(HttpExchange exchange, Predicate<String> passes, String passed, String failed)
+            throws IOException {
+        boolean isPassed;
+        try {
+            isPassed = passes.test(
+                    Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), ""));
+        } catch (Throwable e) {
+            // The server would close the connection without an answer or a log line.
+            answer(exchange, 500, "the probe has thrown: " + ForeignText.reason(e) + "\n");
+            return;
         }
+        answer(exchange, new Probe(isPassed, isPassed ? passed : failed));
     }
 
     private static void answer(HttpExchange exchange, Probe probe) throws IOException {

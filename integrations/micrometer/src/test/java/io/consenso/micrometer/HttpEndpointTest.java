@@ -4,6 +4,7 @@ package io.consenso.micrometer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
@@ -118,13 +119,51 @@ class HttpEndpointTest {
     }
 
     @Test
-    void anAddedProbeGetsTheQueryAndReplacesNoRoute() throws IOException {
-        http.probe("/health", String::isEmpty, "up", "down").probe("/live", query -> false, "up", "down");
+    void anAddedProbeGetsTheQuery() throws IOException {
+        http.probe("/health", String::isEmpty, "up", "down");
 
         assertThat(request("GET /health")).isEqualTo("200 up");
         assertThat(request("GET /health?deep")).isEqualTo("503 down");
         assertThat(request("GET /health/more")).startsWith("404 ");
-        assertThat(request("GET /live")).isEqualTo("200 live\n");
+    }
+
+    @Test
+    void anAddedProbeReplacesNoRoute() throws IOException {
+        http.probe("/health", query -> true, "up", "down");
+
+        for (String path : List.of("/health", "/metrics", "/live", "/livez", "/ready", "/readyz")) {
+            assertThatThrownBy(() -> http.probe(path, query -> false, "up", "down"))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(path);
+            assertThat(request("GET " + path)).startsWith("200 ");
+        }
+    }
+
+    @Test
+    void anAddedProbeNeedsAPathThatARequestCanHave() {
+        for (String path : List.of("", "health", "/health?deep", "/health#a", "//health", "/a%20b", "/health ")) {
+            assertThatThrownBy(() -> http.probe(path, query -> true, "up", "down"))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(path);
+        }
+    }
+
+    @Test
+    void anAddedProbeRefusesNull() throws IOException {
+        assertThatNullPointerException().isThrownBy(() -> http.probe(null, query -> true, "up", "down"));
+        assertThatNullPointerException().isThrownBy(() -> http.probe("/health", null, "up", "down"));
+        assertThatNullPointerException().isThrownBy(() -> http.probe("/health", query -> true, null, "down"));
+        assertThatNullPointerException().isThrownBy(() -> http.probe("/health", query -> true, "up", null));
+
+        assertThat(request("GET /health")).startsWith("404 ");
+    }
+
+    @Test
+    void anAddedProbeThatThrowsAnswersWithTheReason() throws IOException {
+        http.probe("/health", query -> Integer.parseInt(query) > 0, "up", "down");
+
+        assertThat(request("GET /health?deep")).startsWith("500 ").contains("deep");
+        assertThat(request("GET /health?1")).isEqualTo("200 up");
     }
 
     @Test
