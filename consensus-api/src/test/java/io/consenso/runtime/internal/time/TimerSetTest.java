@@ -5,6 +5,9 @@ package io.consenso.runtime.internal.time;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.runtime.proto.SnapshotHeader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -66,6 +69,40 @@ class TimerSetTest {
         assertThat(page("b", "b\uD83D")).isEqualTo(page("b", "b?"));
     }
 
+    @Test
+    void aListingChangesNeitherAnUndoNorASnapshot() throws IOException {
+        TimerSet unlisted = new TimerSet();
+        for (TimerSet each : List.of(set, unlisted)) {
+            each.put(timer("c", 0));
+            each.put(timer("b", 1));
+            each.put(timer("a", 2));
+            each.commit();
+            each.remove("c");
+            each.put(timer("b", 3));
+            each.put(timer("d", 4));
+        }
+        assertThat(page("", null)).containsExactly("a", "b", "d");
+
+        set.rollBack();
+        unlisted.rollBack();
+
+        assertThat(page("", null)).containsExactly("a", "b", "c");
+        assertThat(stored(set)).isEqualTo(stored(unlisted));
+    }
+
+    private static Bytes stored(TimerSet timers) throws IOException {
+        var out = new ByteArrayOutputStream();
+        SnapshotHeader.Builder header = SnapshotHeader.newBuilder();
+        timers.capture(header);
+        header.build().writeTo(out);
+        timers.digestible().writeTo(out);
+        return Bytes.wrap(out.toByteArray());
+    }
+
+    private static Timer timer(String name, long number) {
+        return new Timer(name, Timer.Kind.LOG_TIME, 0, number, 0, 0, Bytes.EMPTY);
+    }
+
     private List<String> fill() {
         List<String> names = IntStream.range(0, COUNT).mapToObj(i -> "t" + i).toList();
         names.forEach(this::set);
@@ -73,7 +110,7 @@ class TimerSetTest {
     }
 
     private void set(String name) {
-        set.put(new Timer(name, Timer.Kind.LOG_TIME, 0, nextNumber++, 0, 0, Bytes.EMPTY));
+        set.put(timer(name, nextNumber++));
         set.commit();
     }
 
