@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -61,18 +62,20 @@ final class Actions {
      *
      * @param steps at least one; the first is shown
      * @param status that on which the steps are based
-     * @param isApproved whether a change of the members may begin; see {@link ApprovedMembers}
+     * @param approval tells whether a change of the members may begin; see {@link ApprovedMembers}
      */
-    void take(List<Step> steps, Status status, boolean isApproved, long nowNanos) {
+    void take(List<Step> steps, Status status, BooleanSupplier approval, long nowNanos) {
         attempts.keySet().retainAll(steps);
         long index = status.membership().index();
+        // The future of an addition lasts until the member has caught up, but the members show that it has begun.
+        boolean isBusy = last.filter(attempt -> !attempt.failure().isDone() && attempt.index() == index)
+                .isPresent();
+        // A busy autopilot takes no step, and does not ask, because that would end the approval of its last one.
+        boolean isApproved = isBusy || approval.getAsBoolean();
         // Ending a change needs no approval, because it keeps the voters.
         Predicate<Step> isHeldBack = step -> !isApproved
                 && step instanceof Step.Change
                 && status.membership().change().isEmpty();
-        // The future of an addition lasts until the member has caught up, but the members show that it has begun.
-        boolean isBusy = last.filter(attempt -> !attempt.failure().isDone() && attempt.index() == index)
-                .isPresent();
         steps.stream()
                 .filter(isHeldBack.negate())
                 .filter(step -> !isBusy && isOwn(step, status) && waitedNanos(step, nowNanos) >= options.freshNanos())

@@ -16,7 +16,10 @@ import java.util.Set;
  */
 @Internal
 public interface ApprovedMembers extends WantedMembers {
-    /** Returns whether this is the present list, and the source has seen the members with this index. Must not block. */
+    /**
+     * Returns whether this is the present list, and the source has seen the members with this index. Must not block. The
+     * autopilot asks again only after an approved change has failed, or has reached the members of the replica.
+     */
     boolean approves(Set<PeerId> wanted, long membersIndex);
 
     /**

@@ -345,14 +345,17 @@ public final class Autopilot implements AutoCloseable {
                         ? new Steering(now, status.leader(), options.settleNanos(), source instanceof ApprovedMembers)
                                 .next()
                         : List.of(new Entering(now).next());
-                boolean isApproved = !(source instanceof ApprovedMembers approving)
-                        || approving.approves(
-                                now.wanted().members().keySet(), now.members().index());
-                actions.take(steps, status, isApproved, observedAtNanos);
+                actions.take(steps, status, () -> isApproved(now), observedAtNanos);
                 actions.wakeIf(status.leader().filter(now::isGone).isPresent());
             }
             replica.setAwaitsFounding(isLive && new Entering(now).awaitsFounding());
             return steps;
+        }
+
+        private boolean isApproved(Situation now) {
+            return !(source instanceof ApprovedMembers approving)
+                    || approving.approves(
+                            now.wanted().members().keySet(), now.members().index());
         }
 
         @Override

@@ -60,9 +60,9 @@ final class MissingCopies {
             if (!hasHeardAll || hasData(partition)) {
                 for (String node : awaited(row)) {
                     // One reason is enough, so later rows pass over fewer nodes.
-                    newDisks.remove(node);
+                    boolean isNewDisk = newDisks.remove(node);
                     if (waiting.contains(node)) {
-                        reasons.computeIfAbsent(node, first -> reason(row, first));
+                        reasons.computeIfAbsent(node, first -> reason(row, first, isNewDisk));
                     }
                 }
             }
@@ -118,9 +118,14 @@ final class MissingCopies {
                 && copy.getFoundAtStart();
     }
 
-    private String reason(Row row, String node) {
+    private String reason(Row row, String node, boolean isNewDisk) {
+        String group = round.settings().group(row.getPartition());
+        if (isNewDisk && row.getDoubt() != 0) {
+            return "has a new disk, and waits until " + group
+                    + " has confirmed its members; if that lasts, see the status of that group";
+        }
         List<String> others = Table.without(Table.joining(row), List.of(node));
-        return "waits until " + round.settings().group(row.getPartition()) + " has all its copies"
+        return "waits until " + group + " has all its copies"
                 + (others.isEmpty()
                         ? ""
                         : "; if that lasts, repair " + others + ", or take them from the wanted members");

@@ -332,7 +332,9 @@ final class Agent {
         } else {
             foreign.remove(partition);
         }
-        boolean isSettled = isVoter && holding.getReady() && holding.hasMembers() && groupId != 0;
+        // No listener is told when the autopilot gives up a step of an earlier list.
+        boolean isInDoubt = duty != null && duty.getDoubt() != holding.getClearedDoubt();
+        boolean isSettled = isVoter && holding.getReady() && holding.hasMembers() && groupId != 0 && !isInDoubt;
         inventory.put((holding.getLeads() ? holding : holding.clearMembers().clearEpoch()).build());
         return isSettled;
     }

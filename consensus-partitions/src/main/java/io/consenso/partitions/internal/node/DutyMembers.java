@@ -16,6 +16,9 @@ final class DutyMembers implements ApprovedMembers {
     private volatile Runnable onChange = () -> {};
     private Map<PeerId, String> announced = Map.of();
 
+    /** Guarded by this. */
+    private Set<PeerId> approved = Set.of();
+
     private record Given(Map<PeerId, String> wanted, long membersIndex) {}
 
     void follow(Duty duty, Map<String, String> addresses) {
@@ -44,8 +47,16 @@ final class DutyMembers implements ApprovedMembers {
 
     /** Rule 4: with other members, the same list could add a copy that was just removed. */
     @Override
-    public boolean approves(Set<PeerId> wanted, long membersIndex) {
+    public synchronized boolean approves(Set<PeerId> wanted, long membersIndex) {
         Given now = given;
-        return membersIndex <= now.membersIndex() && wanted.equals(now.wanted().keySet());
+        boolean isApproved =
+                membersIndex <= now.membersIndex() && wanted.equals(now.wanted().keySet());
+        approved = isApproved ? now.wanted().keySet() : Set.of();
+        return isApproved;
+    }
+
+    /** Returns the nodes that the autopilot may be adding although the members do not show that yet. */
+    synchronized Set<PeerId> approved() {
+        return approved;
     }
 }

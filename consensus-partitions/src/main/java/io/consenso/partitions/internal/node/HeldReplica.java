@@ -138,9 +138,11 @@ final class HeldReplica {
         return true;
     }
 
-    /** Reads the members after the duty, so that they show each change that an earlier list has begun. */
+    /** A change of an earlier list passes from the approval to the members, so they are read in this order. */
     private boolean isWithin(Duty duty) {
-        return ids(replica().status().membership().members().keySet()).stream()
+        Set<PeerId> nodes = new HashSet<>(wanted.approved());
+        nodes.addAll(replica().status().membership().members().keySet());
+        return ids(nodes).stream()
                 .allMatch(node -> duty.getHoldersList().contains(node)
                         || duty.getWantedList().contains(node));
     }

@@ -6,9 +6,9 @@ import static io.consenso.tests.runtime.partitions.PartitionedCluster.n;
 import static io.consenso.tests.runtime.partitions.PartitionedCluster.number;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.Standing;
 import io.consenso.partitions.Placement;
 import io.consenso.testkit.simulation.FrameFilter;
 import java.time.Duration;
@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,13 +63,8 @@ class UnseenVoterTest extends PartitionedTest {
     private void beginMove() {
         cluster.want(IntStream.rangeClosed(1, 7).filter(node -> node != leaving).toArray());
         cluster.boot(7);
-        awaitMembers(members -> members.members().containsKey(n(7)));
+        cluster.until(() -> cluster.replicasOf(cluster.group(partition)).count() > holders.size());
         cluster.run(1_000);
-    }
-
-    private void awaitMembers(Predicate<Membership> condition) {
-        cluster.until(() -> cluster.replicasOf(cluster.group(partition))
-                .anyMatch(replica -> condition.test(replica.status().membership())));
     }
 
     private long directoryIndex() {
@@ -86,9 +80,21 @@ class UnseenVoterTest extends PartitionedTest {
                 .isEmpty());
     }
 
+    /** The copies do not get the new list. */
+    private void takeBackUnheard() {
+        long before = directoryIndex();
+        dropsReports = () -> directoryIndex() > before;
+        unheard.addAll(holders);
+        unheard.add(n(7));
+        takeBack();
+    }
+
     private void completeMove() {
         holdsUpCopy = false;
-        awaitMembers(members -> members.isVoter(n(7)));
+        // An empty replica names itself as the only voter.
+        cluster.until(() -> cluster.replicasOf(cluster.group(partition))
+                .filter(replica -> replica.standing().phase() == Standing.Phase.MEMBER)
+                .anyMatch(replica -> replica.status().membership().isVoter(n(7))));
     }
 
     private void assertStaysUnready(int millis) {
@@ -111,11 +117,7 @@ class UnseenVoterTest extends PartitionedTest {
     @Test
     void theMoveEndsUnreportedAfterItWasTakenBack() {
         beginMove();
-        long before = directoryIndex();
-        dropsReports = () -> directoryIndex() > before;
-        unheard.addAll(holders);
-        unheard.add(n(7));
-        takeBack();
+        takeBackUnheard();
         completeMove();
 
         assertEmptiedNodeWaitsForTheReports();
@@ -155,6 +157,19 @@ class UnseenVoterTest extends PartitionedTest {
         assertEmptiedNodeWaitsForTheReports();
     }
 
+    /** The members show a change only after the new node has answered the leader. */
+    @Test
+    void theMoveIsTakenBackWhileTheLeaderWaitsForTheNode() {
+        beginMove();
+        unheard.add(n(7));
+        takeBack();
+        cluster.run(500);
+        unheard.addAll(holders);
+        completeMove();
+
+        assertEmptiedNodeWaitsForTheReports();
+    }
+
     /** Its table is older than the move, and only the emptied node reaches it. */
     @Test
     void aFormerLeaderOfTheDirectoryResumes() {
@@ -173,13 +188,28 @@ class UnseenVoterTest extends PartitionedTest {
     void aMoveThatWasTakenBackInTimeIsForgotten() {
         beginMove();
         takeBack();
-        cluster.run(3_000);
+        // Until its request times out, the leader adds the node as soon as that answers.
+        cluster.run(12_000);
         unheard.addAll(holders);
 
         cluster.wipe(7);
         cluster.boot(7);
 
         cluster.awaitReady(7);
+    }
+
+    @Test
+    void aNodeThatWaitsForADoubtSaysSo() {
+        beginMove();
+        takeBackUnheard();
+        cluster.want(1, 2, 3, 4, 5, 6, 8);
+        cluster.boot(8);
+        cluster.run(5_000);
+
+        assertThat(cluster.on(8).health().problem().orElseThrow())
+                .contains("waits until " + cluster.group(partition) + " has confirmed its members", "do not report");
+        unheard.clear();
+        cluster.awaitReady(8);
     }
 
     @Test
