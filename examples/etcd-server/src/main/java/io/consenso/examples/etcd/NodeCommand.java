@@ -139,11 +139,10 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         }
     }
 
-    /** The liveness probe of kubeadm is serializable, so that a member without a majority is not restarted. */
+    /** kubeadm probes liveness with serializable, which must also pass during a start and without a majority. */
     private static boolean isHealthy(Node node, String query) {
-        return node.groups().values().stream()
-                .map(Replica::health)
-                .anyMatch(query.contains("serializable=true") ? Health::isLive : Health::isReady);
+        Stream<Health> all = node.groups().values().stream().map(Replica::health);
+        return query.contains("serializable=true") ? all.allMatch(Health::isLive) : all.anyMatch(Health::isReady);
     }
 
     /** gRPC would print a stack trace whenever a client speaks HTTP/1, or cancels a call that it has not read. */
