@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class GroupCallsTest {
     /** These concern the replica or the client itself, or return another interface. */
-    private static final Set<String> NO_CALLS = Set.of("close", "health", "identity", "admin", "typed");
+    private static final Set<String> NO_CALLS =
+            Set.of("close", "health", "identity", "requestTimeout", "admin", "typed");
 
     @Test
     void aTypedGroupOffersAllCallsThatReplicaAndClientShare() {
