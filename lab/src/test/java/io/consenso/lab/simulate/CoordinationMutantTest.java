@@ -132,8 +132,8 @@ class CoordinationMutantTest {
                     "reads-served-by-any-replica",
                     "A read sees every write that was completed before the call.",
                     "GroupAccess",
-                    "ReadMode.LINEARIZABLE",
-                    "ReadMode.LOCAL"));
+                    "replica.query(query, mode)",
+                    "replica.query(query, ReadMode.LOCAL)"));
 
     private static Mutant mutant(String name, String rule, String file, String original, String replacement) {
         return new Mutant(name, rule, "io/consenso/coordination/service/" + file + ".java", original, replacement);
