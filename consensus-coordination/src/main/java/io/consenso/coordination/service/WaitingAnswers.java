@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
 import io.consenso.coordination.internal.CallbackLanes;
 import io.consenso.coordination.service.proto.CoordinationReply;
@@ -141,18 +142,17 @@ final class WaitingAnswers {
         /** Returns false if the read stays postponed. */
         boolean tryResume() {
             long leftNanos = timeoutNanos - (host.nanoTime() - beganNanos);
-            boolean isSent = leftNanos > 0 && bytes.get() < bytesMax;
-            if (!isSent && leftNanos > 0 && callbacks.problem().isEmpty()) {
-                return false;
-            }
-            postponed.remove(this);
-            if (isSent) {
+            if (leftNanos > 0 && bytes.get() < bytesMax) {
+                postponed.remove(this);
                 hold(answerBytes);
                 send(ReadMode.LINEARIZABLE.withTimeout(Duration.ofNanos(leftNanos)));
-            } else {
+            } else if (leftNanos <= 0 || callbacks.problem().isPresent()) {
+                postponed.remove(this);
                 String reason = bytes + " bytes of answers wait for slow callbacks; " + WaitingReplies.REMEDY;
                 // Wrapped like each other failure of a read.
-                answered.completeExceptionally(new CompletionException(WaitingReplies.dropped(false, reason)));
+                answered.completeExceptionally(new CompletionException(new ConsensusException.Overloaded(reason)));
+            } else {
+                return false;
             }
             return true;
         }
