@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClusterClient;
+import redis.clients.jedis.Response;
 import redis.clients.jedis.args.ExpiryOption;
 import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.exceptions.JedisMovedDataException;
 import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.resps.ClusterShardInfo;
 import redis.clients.jedis.util.JedisClusterCRC16;
@@ -87,9 +90,18 @@ class RedisClusterTest {
     }
 
     private static void fill() {
+        Map<String, Response<String>> replies = new LinkedHashMap<>();
         try (var pipeline = jedis.pipelined()) {
-            KEYS.forEach(key -> pipeline.set(key, key));
+            KEYS.forEach(key -> replies.put(key, pipeline.set(key, key)));
         }
+        replies.forEach((key, reply) -> {
+            try {
+                assertThat(reply.get()).isEqualTo("OK");
+            } catch (JedisMovedDataException e) {
+                // Unlike a single call, a pipeline does not follow a leader that has changed.
+                assertThat(jedis.set(key, key)).isEqualTo("OK");
+            }
+        });
     }
 
     @Test
