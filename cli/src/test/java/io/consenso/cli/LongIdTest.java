@@ -50,6 +50,7 @@ class LongIdTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aGroupGrowsRestartsAndIsRestored(boolean isPaxos) throws Exception {
         String backup = directory.resolve("backup").toString();
         try (Node a = node(A, addressOfA);

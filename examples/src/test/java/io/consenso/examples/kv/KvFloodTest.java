@@ -39,6 +39,7 @@ class KvFloodTest {
     private record Client(SocketChannel socket, ByteBuffer unsent, boolean reads) {}
 
     @Test
+    @Tag("long")
     void theNodeServesAModestClientThroughout(@TempDir Path directory) throws Exception {
         List<Integer> ports = LocalCluster.freePorts(2);
         LocalProcess node = node(directory, ports.get(0), ports.get(1));

@@ -94,13 +94,13 @@ public final class Smoke implements Callable<Integer> {
                 new RecoveryScenario(),
                 new PowerLossScenario(),
                 new FullDiskScenario(),
-                new LockScenario(),
-                new LostMajorityScenario(),
                 new DamageScenario());
     }
 
     private List<Scenario> longScenarios() {
         return List.of(
+                new LockScenario(),
+                new LostMajorityScenario(),
                 new MembersScenario(),
                 new SlowLinkScenario(),
                 new MachineScenario(hangSeconds),

@@ -29,6 +29,7 @@ class OwnJvmTest {
     }
 
     @Test
+    @Tag("long")
     void nothingRemainsOfAnApplicationThatContainsTheLibraryAndItsDependencies() throws Exception {
         assertNothingRemains(Container.Contents.DEPENDENCIES);
     }

@@ -128,6 +128,7 @@ class RealPartitionsTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeReplacesAnotherAndRestarts(@TempDir Path directory) throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         List<ServerSocket> free = new ArrayList<>();

@@ -48,6 +48,7 @@ final class MigrationFaultTest {
     }
 
     @Test
+    @Tag("long")
     void survivesAPowerFailureInEachPhase() throws Exception {
         assertThat(sweep(30, step -> DiskFault.none(step).withPowerAt(step))).containsExactly(State.values());
     }

@@ -27,6 +27,7 @@ class LockExampleTest {
     Path data;
 
     @Test
+    @Tag("long")
     void continuesTheTokensOfFormat1() throws Exception {
         continuesTheTokens(
                 "0.1",

@@ -217,6 +217,7 @@ class SslBundleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"JKS", "PKCS12"})
+    @Tag("long")
     void takesTheKeyWithTheAliasFromAStore(String type) throws Exception {
         member(stores(type));
 
