@@ -59,11 +59,6 @@ public final class ClientServer implements Transport.Receiver {
     private final MemoryBudget.Account memory;
     private final RemoteCalls calls;
     private final CommandIntake intake;
-    private final AnswerRoom room;
-
-    /** Separate, because the length of the answers to other queries says nothing about that of a renewal. */
-    private final AnswerRoom renewalRoom;
-
     private final RemoteFeed feed;
     private final AdminCalls admin;
     private final MemberCalls members;
@@ -94,8 +89,6 @@ public final class ClientServer implements Transport.Receiver {
         memory = context.node().clientMemory().openGroup();
         calls = new RemoteCalls(context, sessions, memory);
         intake = new CommandIntake(context, replica, loop, admission);
-        room = new AnswerRoom(context);
-        renewalRoom = new AnswerRoom(context);
         feed = new RemoteFeed(context, replica);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }
@@ -151,8 +144,7 @@ public final class ClientServer implements Transport.Receiver {
     @Override
     public void onDisconnect(PeerId peer) {
         pausedAtNanos.remove(peer);
-        room.forget(peer);
-        renewalRoom.forget(peer);
+        calls.disconnected(peer);
         sessions.disconnected(peer);
         timedQueries.forEach((answer, client) -> {
             if (client.equals(peer)) {
@@ -185,7 +177,7 @@ public final class ClientServer implements Transport.Receiver {
                         from,
                         request,
                         frameBytes,
-                        () -> execute(from, frame)
+                        room -> execute(from, frame, room)
                                 .exceptionally(failure -> new CallAnswer(AdminCalls.failure(failure, request))));
         }
     }
@@ -298,16 +290,16 @@ public final class ClientServer implements Transport.Receiver {
                 sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
     }
 
-    private CompletableFuture<CallAnswer> execute(PeerId client, ClientFrame frame) {
+    private CompletableFuture<CallAnswer> execute(PeerId client, ClientFrame frame, AnswerRoom room) {
         ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
-                case QUERY -> query(client, frame).thenApply(value -> answer(client, request, Frame.of(value)));
-                case FEED -> feed.read(request.getFeed(), value -> answer(client, request, value));
+                case QUERY -> query(client, frame, room).thenApply(value -> answer(client, room, Frame.of(value)));
+                case FEED -> feed.read(request.getFeed(), value -> answer(client, room, value));
                 case STATUS ->
                     (request.hasForwardTo() ? members.forward(request) : admin.execute(request))
                             .thenApply(CallAnswer::new);
-                default -> administer(client, request);
+                default -> administer(client, request, room);
             };
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(new ConsensusException.ChangeRefused(ForeignText.reason(e)));
@@ -315,10 +307,9 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
-    private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame) {
+    private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame, AnswerRoom room) {
         ClientQuery query = frame.request().getQuery();
-        AnswerRoom own = roomOf(frame.request());
-        Read.Remote remote = new Read.Remote(() -> own.requireForQuery(client), query.getRenewsLease());
+        Read.Remote remote = new Read.Remote(() -> room.requireForQuery(client), query.getRenewsLease());
         if (query.getTimeoutNanos() == 0) {
             return replica.query(frame.query(), mode(query), remote);
         }
@@ -328,7 +319,7 @@ public final class ClientServer implements Transport.Receiver {
         return answer.whenComplete((value, failure) -> timedQueries.remove(answer));
     }
 
-    private CompletableFuture<CallAnswer> administer(PeerId client, ClientRequest request) {
+    private CompletableFuture<CallAnswer> administer(PeerId client, ClientRequest request, AnswerRoom room) {
         if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
         } else if (request.hasForwardTo()) {
@@ -337,7 +328,7 @@ public final class ClientServer implements Transport.Receiver {
             return CompletableFuture.completedFuture(new CallAnswer(location()));
         }
         return request.hasReadSnapshot()
-                ? read(client, request.getReadSnapshot())
+                ? read(client, request.getReadSnapshot(), room)
                 : admin.execute(request).thenApply(CallAnswer::new);
     }
 
@@ -354,7 +345,7 @@ public final class ClientServer implements Transport.Receiver {
         };
     }
 
-    private CompletableFuture<CallAnswer> read(PeerId client, SnapshotRequest request) {
+    private CompletableFuture<CallAnswer> read(PeerId client, SnapshotRequest request, AnswerRoom room) {
         if (request.getOffset() < 0 || request.getBytesMax() < 0) {
             throw new IllegalArgumentException("the offset or the length is negative");
         }
@@ -370,15 +361,11 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
-    private CallAnswer answer(PeerId client, ClientRequest request, Frame value) {
+    private CallAnswer answer(PeerId client, AnswerRoom room, Frame value) {
         if (sessions.fitsFrame(value.length())) {
-            roomOf(request).requireForAnswer(client, (int) value.length());
+            room.requireForAnswer(client, (int) value.length());
         }
         return withValue(ClientReply.newBuilder(), value);
-    }
-
-    private AnswerRoom roomOf(ClientRequest request) {
-        return request.getQuery().getRenewsLease() ? renewalRoom : room;
     }
 
     private CallAnswer withValue(ClientReply.Builder reply, Frame value) {

@@ -3,7 +3,6 @@
 package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.RemoteSessions;
@@ -18,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The queries and administrative calls of remote clients that are in progress on one replica. Limits them, and
@@ -40,18 +39,25 @@ final class RemoteCalls {
     private final MemoryBudget.Account memory;
     private final Map<Id, Call> calls = new ConcurrentHashMap<>();
     private final ArrayDeque<Id> finished = new ArrayDeque<>();
-    private final CallLimit queries;
+    private final CallClass queries;
 
     /** Separate from the other queries, which must not cost a client its lease. */
-    private final CallLimit renewals;
+    private final CallClass renewals;
 
     /** Separate from the queries, so that an administrator can reach a replica on which many of them wait. */
-    private final CallLimit adminCalls;
+    private final CallClass adminCalls;
 
     /** Separate from the queries, because each idle subscriber has one. */
-    private final CallLimit feedCalls;
+    private final CallClass feedCalls;
 
     private volatile boolean isClosed;
+
+    /** The limits of calls that are alike: on their number, on the memory of their requests, and on their answers. */
+    private record CallClass(CallLimit limit, Kind kind, AnswerRoom room) {
+        CallClass(ReplicaContext context, int callsMax, Kind kind) {
+            this(new CallLimit(callsMax, context.options().pendingBytesMax()), kind, new AnswerRoom(context));
+        }
+    }
 
     private record Id(PeerId client, long number) {}
 
@@ -65,11 +71,11 @@ final class RemoteCalls {
         this.context = context;
         this.sessions = sessions;
         this.memory = memory;
-        ReplicaOptions options = context.options();
-        queries = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
-        renewals = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
-        adminCalls = new CallLimit(ADMIN_CALLS_MAX, options.pendingBytesMax());
-        feedCalls = new CallLimit(FEED_CALLS_MAX, options.pendingBytesMax());
+        int queriesMax = context.options().pendingCommandsMax();
+        queries = new CallClass(context, queriesMax, Kind.CALLS);
+        renewals = new CallClass(context, queriesMax, Kind.RENEWALS);
+        adminCalls = new CallClass(context, ADMIN_CALLS_MAX, Kind.CALLS);
+        feedCalls = new CallClass(context, FEED_CALLS_MAX, Kind.CALLS);
     }
 
     /** A check is logged, but it is no change: a client may repeat it. */
@@ -98,23 +104,28 @@ final class RemoteCalls {
      *
      * @param execute returns a future that does not fail. The answer to a change has no value beside its reply
      */
-    void call(PeerId client, ClientRequest request, int frameBytes, Supplier<CompletableFuture<CallAnswer>> execute) {
+    void call(
+            PeerId client,
+            ClientRequest request,
+            int frameBytes,
+            Function<AnswerRoom, CompletableFuture<CallAnswer>> execute) {
         Id id = new Id(client, request.getId());
         Call call = new Call(new CompletableFuture<>(), new CompletableFuture<>());
+        CallClass own = classOf(request);
         Call earlier = calls.putIfAbsent(id, call);
         if (earlier != null) {
             if (earlier.reply().isDone()) {
                 sessions.send(client, earlier.reply().join().toBuilder());
             }
-        } else if (admit(id, call, request, frameBytes)) {
+        } else if (admit(id, call, own, request, frameBytes)) {
             boolean isKept =
                     ClientFrame.isChange(request) && context.transport().mayAdminister(client);
-            var unused = execute.get().thenAccept(answer -> finish(id, call, answer, isKept));
+            var unused = execute.apply(own.room()).thenAccept(answer -> finish(id, call, answer, isKept));
         }
     }
 
-    private boolean admit(Id id, Call call, ClientRequest request, int frameBytes) {
-        CallLimit limit = limitOf(request);
+    private boolean admit(Id id, Call call, CallClass own, ClientRequest request, int frameBytes) {
+        CallLimit limit = own.limit();
         if (!limit.tryAcquire(frameBytes)) {
             return refuse(id, request, false);
         }
@@ -122,8 +133,7 @@ final class RemoteCalls {
                 Math.max(0, request.getReadSnapshot().getBytesMax()),
                 context.options().snapshotChunkBytes());
         long bytes = (long) frameBytes + request.getSerializedSize() + chunkBytes + CALL_COST_BYTES;
-        Kind kind = request.getQuery().getRenewsLease() ? Kind.RENEWALS : Kind.CALLS;
-        Optional<Runnable> release = context.node().clientMemory().tryAcquire(id.client(), kind, memory, bytes);
+        Optional<Runnable> release = context.node().clientMemory().tryAcquire(id.client(), own.kind(), memory, bytes);
         if (release.isEmpty()) {
             limit.release(frameBytes);
             return refuse(id, request, request.hasQuery() && !isClosed);
@@ -138,7 +148,7 @@ final class RemoteCalls {
         return true;
     }
 
-    private CallLimit limitOf(ClientRequest request) {
+    private CallClass classOf(ClientRequest request) {
         if (request.hasQuery()) {
             return request.getQuery().getRenewsLease() ? renewals : queries;
         }
@@ -186,6 +196,11 @@ final class RemoteCalls {
                     return call == null || call.reply().isDone();
                 })
                 .toList();
+    }
+
+    void disconnected(PeerId client) {
+        List.of(queries, renewals, adminCalls, feedCalls)
+                .forEach(own -> own.room().forget(client));
     }
 
     /** Releases the memory of the calls that a closed replica will not answer. */
