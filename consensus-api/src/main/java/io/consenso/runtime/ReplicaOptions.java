@@ -530,7 +530,8 @@ public final class ReplicaOptions {
          * Sets how many queries of a {@link io.consenso.ViewableState} run at the same time. Default: 8.
          *
          * <p>A remote {@code Coordination} needs a query to renew its lease. A limit above 1 counts such queries
-         * separately. With a limit of 1, they wait for the others, so slow queries can cost a remote client its locks.
+         * separately. With a limit of 1, they pass the waiting queries, but not the running one. Then no query should
+         * take longer than a quarter of the lease, or a remote client can lose its locks.
          */
         public Builder parallelQueriesMax(int queries) {
             parallelQueriesMax = queries;

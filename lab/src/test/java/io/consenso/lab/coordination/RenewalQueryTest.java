@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the query with which a remote holder renews its lease, beside queries of the application. */
@@ -134,19 +135,23 @@ class RenewalQueryTest {
         assertOutlast(held, List.of());
     }
 
-    @Test
-    void aLimitOfOneQueryOnViewsIncludesRenewals() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 12})
+    void withALimitOfOneRenewalsPassTheWaitingQueriesButRunAlone(int holders) {
         options.parallelQueriesMax(1);
         start(new Viewable());
-        Grant held = acquire(connect("holder"));
+        List<Grant> held = acquireMany(holders);
         queryTime = Duration.ofMillis(100);
-        assertOutlast(List.of(held), burst(member, 4, () -> replica.query(SLOW)));
+        renewalTime = Duration.ofMillis(1);
+        assertOutlast(held, burst(member, 25, () -> replica.query(SLOW)));
         assertThat(runningMax).isEqualTo(1);
     }
 
-    @Test
-    void renewalsGetHalfOfTheTimeBesideQueriesThatAreLongerThanASlice() {
-        start(new Slow());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void renewalsGetHalfOfTheTimeBesideQueriesThatAreLongerThanASlice(boolean hasViews) {
+        options.parallelQueriesMax(1);
+        start(hasViews ? new Viewable() : new Slow());
         Remote holders = connect("holders");
         queryTime = Duration.ofMillis(250);
         renewalTime = Duration.ofMillis(10);
@@ -208,8 +213,9 @@ class RenewalQueryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void renewalsStarveNeitherCommandsNorOtherQueries(boolean hasViews) {
+    @CsvSource({"false, 2", "true, 2", "true, 1"})
+    void renewalsStarveNeitherCommandsNorOtherQueries(boolean hasViews, int lanes) {
+        options.parallelQueriesMax(lanes);
         start(hasViews ? new Viewable() : new Slow());
         Remote flooding = connect("flooding");
         var renewals = burst(flooding.node(), 200, () -> LibraryCalls.renew(SLOW, flooding.client()::query));

@@ -32,9 +32,10 @@ final class QueryRunner {
     private final ReplicatedState machine;
     private final Optional<DiskState> disk;
 
-    /** Null if the state machine has no views. */
-    private final @Nullable ViewLanes parallel;
+    /** Null if the state machine has none. */
+    private final @Nullable Views views;
 
+    private final ParallelQueries parallel;
     private final LocalRequests requests;
     private final Reads reads;
     private final Host host;
@@ -55,31 +56,6 @@ final class QueryRunner {
     }
 
     /**
-     * Renewals have lanes of their own, because slow queries may keep all the others busy. With a limit of one query, they
-     * have none, because the view may depend on that limit in place of a lock.
-     */
-    private record ViewLanes(
-            Views views, ParallelQueries ordinary, @Nullable ParallelQueries renewals) {
-        static ViewLanes of(ReplicaContext context, Views views) {
-            return new ViewLanes(
-                    views,
-                    new ParallelQueries(context, "-query-"),
-                    context.options().parallelQueriesMax() == 1 ? null : new ParallelQueries(context, "-renewal-"));
-        }
-
-        ParallelQueries forQuery(Read read) {
-            return renewals != null && read.renewsLease() ? renewals : ordinary;
-        }
-
-        void forEach(Consumer<ParallelQueries> action) {
-            action.accept(ordinary);
-            if (renewals != null) {
-                action.accept(renewals);
-            }
-        }
-    }
-
-    /**
      * @param isEnding whether the state machine must not be called any more
      * @param fault halts the replica, on any thread
      * @param sliceEnded calls {@link #beginSlice} and {@link #serveUpTo} after the work that waits for the lane
@@ -94,7 +70,8 @@ final class QueryRunner {
             Runnable sliceEnded) {
         this.machine = machine;
         disk = machine.feature(DiskState.class);
-        parallel = views.map(all -> ViewLanes.of(context, all)).orElse(null);
+        this.views = views.orElse(null);
+        parallel = new ParallelQueries(context);
         this.requests = requests;
         reads = requests.reads();
         host = context.node().host();
@@ -163,10 +140,10 @@ final class QueryRunner {
             refuse(read);
         } else if (read.future().isDone()) {
             reads.leave(read);
-        } else if (parallel == null || read.isBarrier()) {
+        } else if (views == null || read.isBarrier()) {
             answerFromState(read);
         } else {
-            answerFromView(parallel, read, appliedIndex);
+            answerFromView(views, read, appliedIndex);
         }
     }
 
@@ -182,9 +159,9 @@ final class QueryRunner {
         endOnApplyLane(read, reply, lengthOf(reply), completing);
     }
 
-    private void answerFromView(ViewLanes lanes, Read read, long appliedIndex) {
+    private void answerFromView(Views all, Read read, long appliedIndex) {
         try {
-            lanes.forQuery(read).submit(new ViewQuery(read, lanes.views().acquire(appliedIndex)));
+            parallel.submit(new ViewQuery(read, all.acquire(appliedIndex)));
         } catch (Throwable t) {
             reads.leave(read);
             endOnApplyLane(read, t, 0, failing);
@@ -257,6 +234,11 @@ final class QueryRunner {
         }
 
         @Override
+        public Read read() {
+            return read;
+        }
+
+        @Override
         public boolean run() {
             reads.leave(read);
             Bytes reply;
@@ -271,16 +253,6 @@ final class QueryRunner {
                 return endOnQueryLane(read, t, 0, failing);
             }
             return endOnQueryLane(read, reply, lengthOf(reply), completing);
-        }
-
-        @Override
-        public boolean isOfApplication() {
-            return read.isOfApplication();
-        }
-
-        @Override
-        public boolean isOver(long nowNanos) {
-            return read.isOver(nowNanos);
         }
 
         @Override
@@ -302,9 +274,7 @@ final class QueryRunner {
 
     /** Removes queries whose deadline passed while they waited for their index. */
     void dropLate(long nowNanos) {
-        if (parallel != null) {
-            parallel.forEach(lanes -> lanes.dropLate(nowNanos));
-        }
+        parallel.dropLate(nowNanos);
         slices.take(read -> read.isOver(nowNanos)).forEach(reads::leave);
         granted.removeIf(waiting -> {
             boolean isOver = waiting.queries().stream().allMatch(read -> read.isOver(nowNanos));
@@ -319,16 +289,11 @@ final class QueryRunner {
         slices.take(read -> true).forEach(this::refuse);
         granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
         granted.clear();
-        if (parallel != null) {
-            parallel.forEach(ParallelQueries::stop);
-        }
+        parallel.stop();
     }
 
     /** Waits for the queries that run beside the apply lane. Any thread. */
     void close() {
-        if (parallel != null) {
-            parallel.forEach(ParallelQueries::stop);
-            parallel.forEach(ParallelQueries::close);
-        }
+        parallel.close();
     }
 }
