@@ -90,6 +90,10 @@ public final class ReadMode {
      * it passes, the query fails, and the next read of a {@code TableView} on its thread throws. A member of release 0.3 or
      * older applies its own deadline to the query of a client.
      *
+     * <p>As at the {@code requestTimeout}, a query that no leader has confirmed yet fails with {@link
+     * ConsensusException.NotLeader}, also in a healthy group. Later it fails with {@link ConsensusException.Overloaded}.
+     * The query of a remote client fails with {@code NotLeader} in both cases.
+     *
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public ReadMode withTimeout(Duration limit) {

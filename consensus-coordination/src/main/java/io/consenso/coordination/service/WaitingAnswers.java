@@ -114,8 +114,17 @@ final class WaitingAnswers {
         }
 
         void send(ReadMode mode) {
+            // With little time left, even a healthy leader cannot confirm the query.
+            boolean isShortOfTime = mode.timeout()
+                    .filter(left -> left.toNanos() < timeoutNanos / 2)
+                    .isPresent();
             var unused = query.apply(mode).thenAccept(this::receive).whenComplete((nothing, failure) -> {
-                if (failure != null) {
+                if (failure == null) {
+                    return;
+                }
+                if (isShortOfTime && failure.getCause() instanceof ConsensusException.NotLeader) {
+                    failForLackOfRoom();
+                } else {
                     answered.completeExceptionally(failure);
                 }
             });
@@ -148,13 +157,18 @@ final class WaitingAnswers {
                 send(ReadMode.LINEARIZABLE.withTimeout(Duration.ofNanos(leftNanos)));
             } else if (leftNanos <= 0 || callbacks.problem().isPresent()) {
                 postponed.remove(this);
-                String reason = bytes + " bytes of answers wait for slow callbacks; " + WaitingReplies.REMEDY;
-                // Wrapped like each other failure of a read.
-                answered.completeExceptionally(new CompletionException(new ConsensusException.Overloaded(reason)));
+                failForLackOfRoom();
             } else {
                 return false;
             }
             return true;
+        }
+
+        private void failForLackOfRoom() {
+            String reason = "the read found no room in time, because up to " + bytesMax
+                    + " bytes of answers wait for slow callbacks; " + WaitingReplies.REMEDY;
+            // Wrapped like each other failure of a read.
+            answered.completeExceptionally(new CompletionException(new ConsensusException.Overloaded(reason)));
         }
     }
 }

@@ -15,6 +15,7 @@ import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -22,12 +23,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests bursts of reads whose answers do not fit into memory together. */
 class WaitingAnswersTest {
     private static final int FITTING = 5;
     private static final CoordinationReply LARGE = replyOf(1_000);
+
+    /** Stands for a query that no leader confirms before its deadline. */
+    private static final CoordinationReply UNCONFIRMED = replyOf(0);
 
     private final Simulation simulation = new Simulation(1);
     private final SimulatedNode node = simulation.node(PeerId.of("process"));
@@ -132,6 +137,18 @@ class WaitingAnswersTest {
         assertThat(lastMode.timeout().orElseThrow()).isBetween(Duration.ofMillis(5_900), Duration.ofSeconds(6));
     }
 
+    @ParameterizedTest
+    @CsvSource({"999, Overloaded, wait for slow callbacks", "1, NotLeader, no leader"})
+    void aReadThatIsSentAgainBlamesTheLeaderOnlyIfMostOfItsTimeWasLeft(int millis, String type, String reason) {
+        open(Duration.ofSeconds(1));
+        roundTrip = Duration.ofMillis(millis);
+        group = () -> sent <= FITTING + 1 ? LARGE : UNCONFIRMED;
+        read(FITTING + 1, Duration.ofNanos(1_000));
+        simulation.run(Duration.ofMillis(1_001));
+        assertThat(sent).isEqualTo(FITTING + 2);
+        assertThat(failures).singleElement().asString().contains(type, reason);
+    }
+
     @Test
     void aReadDoesNotWaitForTheDeadlineOfALaterOne() {
         open(Duration.ofSeconds(1));
@@ -181,7 +198,12 @@ class WaitingAnswersTest {
             return CompletableFuture.failedFuture(new ConsensusException.Halted("closed by the test"));
         }
         CompletableFuture<CoordinationReply> answer = new CompletableFuture<>();
-        simulation.after(roundTrip, () -> node.run(() -> answer.complete(reply)));
+        if (reply.equals(UNCONFIRMED)) {
+            Throwable late = new ConsensusException.NotLeader("no leader confirmed the query", Optional.empty());
+            simulation.after(mode.timeout().orElseThrow(), () -> node.run(() -> answer.completeExceptionally(late)));
+        } else {
+            simulation.after(roundTrip, () -> node.run(() -> answer.complete(reply)));
+        }
         return answer;
     }
 
