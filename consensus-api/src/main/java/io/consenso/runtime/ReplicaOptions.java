@@ -305,7 +305,7 @@ public final class ReplicaOptions {
 
         /**
          * Sets how many commands, and how many bytes of commands, may wait for an answer. Further ones are refused.
-         * Queries have the same limit on their number. Defaults: 65,536 and 64 MiB.
+         * Queries have the same limit on their number, unless they renew a lease. Defaults: 65,536 and 64 MiB.
          */
         public Builder pendingMax(int commands, long bytes) {
             pendingCommandsMax = commands;

@@ -200,6 +200,33 @@ class RenewalQueryTest {
     }
 
     @Test
+    void theHoldersMayOutnumberPendingMax() {
+        options.pendingMax(4, 16 << 20);
+        start(new Slow());
+        assertOutlast(acquireMany(12), List.of());
+    }
+
+    @Test
+    void lateQueriesThatTheStateMachineStillHoldsCostNoLock() {
+        nodeOptions.memoryBytesMax(1_000_000);
+        start(new Slow());
+        Grant held = acquire(connect("holder"));
+        Remote reader = connect("reader");
+        queryTime = Duration.ofMillis(200);
+        var slow = burst(member, 14, () -> replica.query(SLOW));
+        Bytes query = Bytes.wrap(new byte[30_000]);
+        ReadMode hasty = ReadMode.LOCAL.withTimeout(Duration.ofMillis(10));
+        for (int millis = 0; millis < 2_500; millis += 20) {
+            simulation.after(
+                    Duration.ofMillis(millis),
+                    () -> reader.node().run(() -> {
+                        var unused = reader.client().query(query, hasty);
+                    }));
+        }
+        assertOutlast(List.of(held), slow);
+    }
+
+    @Test
     void queriesOfTheHolderThatUseUpTheMemoryCostNoLock() {
         nodeOptions.memoryBytesMax(1_000_000);
         start(new Slow());

@@ -28,7 +28,10 @@ final class RemoteCalls {
     private static final int FINISHED_MAX = 1_024;
 
     private static final int ADMIN_CALLS_MAX = 1_024;
-    private static final int FEED_CALLS_MAX = 16_384;
+
+    /** For the requests that wait even while their client is idle. */
+    private static final int POLLS_MAX = 16_384;
+
     private static final int AWAITED_MAX = 4_096;
 
     /** The decoded request, its futures and their callbacks. */
@@ -41,7 +44,7 @@ final class RemoteCalls {
     private final ArrayDeque<Id> finished = new ArrayDeque<>();
     private final CallClass queries;
 
-    /** Separate from the other queries, which must not cost a client its lease. */
+    /** Separate from the other queries, which must not cost a client its lease. Each idle holder has one. */
     private final CallClass renewals;
 
     /** Separate from the queries, so that an administrator can reach a replica on which many of them wait. */
@@ -73,9 +76,9 @@ final class RemoteCalls {
         this.memory = memory;
         int queriesMax = context.options().pendingCommandsMax();
         queries = new CallClass(context, queriesMax, Kind.CALLS);
-        renewals = new CallClass(context, queriesMax, Kind.RENEWALS);
+        renewals = new CallClass(context, Math.max(queriesMax, POLLS_MAX), Kind.RENEWALS);
         adminCalls = new CallClass(context, ADMIN_CALLS_MAX, Kind.CALLS);
-        feedCalls = new CallClass(context, FEED_CALLS_MAX, Kind.CALLS);
+        feedCalls = new CallClass(context, POLLS_MAX, Kind.CALLS);
     }
 
     /** A check is logged, but it is no change: a client may repeat it. */

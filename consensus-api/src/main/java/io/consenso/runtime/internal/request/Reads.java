@@ -50,6 +50,9 @@ public final class Reads {
     /** Remote queries that have failed at their deadline, but that a blocked apply lane still holds. */
     private final MemoryBudget.Account overdue;
 
+    /** The same for renewals, which the other queries must not keep out. */
+    private final MemoryBudget.Account overdueRenewals;
+
     private final long overdueBytesMax;
     private volatile boolean isWatched;
     private List<Read> arrived = new ArrayList<>();
@@ -65,6 +68,7 @@ public final class Reads {
         this.countMax = countMax;
         memory = new Prepaid(budget);
         overdue = budget.open(MemoryBudget.Use.CLIENT_REQUESTS);
+        overdueRenewals = budget.open(MemoryBudget.Use.CLIENT_REQUESTS);
         overdueBytesMax = budget.bytesMax(MemoryBudget.Use.CLIENT_REQUESTS) / 4;
         this.callbacks = callbacks;
     }
@@ -119,7 +123,7 @@ public final class Reads {
                 throw Prepaid.refusal();
             }
             localCount++;
-        } else if (overdue.heldBytes() > overdueBytesMax) {
+        } else if (overdueOf(read).heldBytes() > overdueBytesMax) {
             throw new ConsensusException.Overloaded("the state machine does not reach the queries of clients");
         }
         count.lazySet(count() + 1);
@@ -129,6 +133,10 @@ public final class Reads {
         if (!isWatched) {
             isWatched = true;
         }
+    }
+
+    private MemoryBudget.Account overdueOf(Read read) {
+        return read.renewsLease() ? overdueRenewals : overdue;
     }
 
     private void noteDeadline(Read read, boolean isFirst) {
@@ -146,7 +154,7 @@ public final class Reads {
                 localCount--;
                 memory.giveBack(read.cost());
             } else if (read.isOverdue) {
-                overdue.release(read.cost());
+                overdueOf(read).release(read.cost());
             }
         }
     }
@@ -263,7 +271,7 @@ public final class Reads {
     private void keepCounting(Read read) {
         if (read.isRemote() && !read.hasLeft && !read.isOverdue) {
             read.isOverdue = true;
-            overdue.acquire(read.cost());
+            overdueOf(read).acquire(read.cost());
         }
     }
 
@@ -293,6 +301,7 @@ public final class Reads {
             unanswered.clear();
             memory.close();
             overdue.close();
+            overdueRenewals.close();
             arrived.forEach(this::leave);
             arrived.clear();
         }
