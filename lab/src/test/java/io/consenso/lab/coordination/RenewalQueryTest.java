@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the query with which a remote holder renews its lease, beside queries of the application. */
@@ -134,19 +135,23 @@ class RenewalQueryTest {
         assertOutlast(held, List.of());
     }
 
-    @Test
-    void aLimitOfOneQueryOnViewsIncludesRenewals() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 12})
+    void withALimitOfOneRenewalsPassTheWaitingQueriesButRunAlone(int holders) {
         options.parallelQueriesMax(1);
         start(new Viewable());
-        Grant held = acquire(connect("holder"));
+        List<Grant> held = acquireMany(holders);
         queryTime = Duration.ofMillis(100);
-        assertOutlast(List.of(held), burst(member, 4, () -> replica.query(SLOW)));
+        renewalTime = Duration.ofMillis(1);
+        assertOutlast(held, burst(member, 25, () -> replica.query(SLOW)));
         assertThat(runningMax).isEqualTo(1);
     }
 
-    @Test
-    void renewalsGetHalfOfTheTimeBesideQueriesThatAreLongerThanASlice() {
-        start(new Slow());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void renewalsGetHalfOfTheTimeBesideQueriesThatAreLongerThanASlice(boolean hasViews) {
+        options.parallelQueriesMax(1);
+        start(hasViews ? new Viewable() : new Slow());
         Remote holders = connect("holders");
         queryTime = Duration.ofMillis(250);
         renewalTime = Duration.ofMillis(10);
@@ -195,6 +200,33 @@ class RenewalQueryTest {
     }
 
     @Test
+    void theHoldersMayOutnumberPendingMax() {
+        options.pendingMax(4, 16 << 20);
+        start(new Slow());
+        assertOutlast(acquireMany(12), List.of());
+    }
+
+    @Test
+    void lateQueriesThatTheStateMachineStillHoldsCostNoLock() {
+        nodeOptions.memoryBytesMax(1_000_000);
+        start(new Slow());
+        Grant held = acquire(connect("holder"));
+        Remote reader = connect("reader");
+        queryTime = Duration.ofMillis(200);
+        var slow = burst(member, 14, () -> replica.query(SLOW));
+        Bytes query = Bytes.wrap(new byte[30_000]);
+        ReadMode hasty = ReadMode.LOCAL.withTimeout(Duration.ofMillis(10));
+        for (int millis = 0; millis < 2_500; millis += 20) {
+            simulation.after(
+                    Duration.ofMillis(millis),
+                    () -> reader.node().run(() -> {
+                        var unused = reader.client().query(query, hasty);
+                    }));
+        }
+        assertOutlast(List.of(held), slow);
+    }
+
+    @Test
     void queriesOfTheHolderThatUseUpTheMemoryCostNoLock() {
         nodeOptions.memoryBytesMax(1_000_000);
         start(new Slow());
@@ -208,8 +240,9 @@ class RenewalQueryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void renewalsStarveNeitherCommandsNorOtherQueries(boolean hasViews) {
+    @CsvSource({"false, 2", "true, 2", "true, 1"})
+    void renewalsStarveNeitherCommandsNorOtherQueries(boolean hasViews, int lanes) {
+        options.parallelQueriesMax(lanes);
         start(hasViews ? new Viewable() : new Slow());
         Remote flooding = connect("flooding");
         var renewals = burst(flooding.node(), 200, () -> LibraryCalls.renew(SLOW, flooding.client()::query));
