@@ -66,6 +66,7 @@ final class Leases {
         Lease lease = Lease.newBuilder()
                 .setTtlSeconds(ttl)
                 .setEndsMillis(context.timeMillis() + millis)
+                .setLogIndex(context.command().index())
                 .build();
         command.writes.put(Layout.LEASES, id, lease);
         context.scheduleLease(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.etcd.store;
 
+import io.consenso.examples.etcd.proto.Lease;
 import io.consenso.examples.etcd.proto.LeaseList;
 import io.consenso.storage.rocksdb.state.TableReader;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
@@ -12,6 +13,8 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -63,13 +66,15 @@ public final class Reads {
         return response.build();
     }
 
-    /** Returns the ids of all leases. */
+    /** Returns the ids of all leases, in the order in which they end. */
     public LeaseList.Builder leases() {
         LeaseList.Builder response = LeaseList.newBuilder();
-        keys.tables.scan(Layout.LEASES.all()).forEach(row -> {
-            keys.hold(0);
-            response.addLeases(LeaseList.Item.newBuilder().setId(row.getKey()));
-        });
+        Comparator<Lease> byEnd = Comparator.comparingLong(Lease::getEndsMillis).thenComparingLong(Lease::getLogIndex);
+        keys.tables
+                .scan(Layout.LEASES.all())
+                .peek(row -> keys.hold(0))
+                .sorted(Map.Entry.comparingByValue(byEnd))
+                .forEach(row -> response.addLeases(LeaseList.Item.newBuilder().setId(row.getKey())));
         return response;
     }
 

@@ -41,7 +41,7 @@ final class Exceptions {
         DRAWN_LEASE_ID,
         /** The seconds that a lease has left depend on the moment. Both must fit the time since its renewal. */
         SECONDS_LEFT,
-        /** etcd lists the keys of a lease in the order of a hash map, and the leases in that of their ends. */
+        /** etcd lists the keys of a lease in the order of a hash map, and the leases by ends that depend on the moment. */
         ORDER_OF_LEASE_LISTS,
         /** A watch from the compacted revision misses its deletes in etcd 3.4.23 (etcd-io/etcd#18089). */
         DELETE_AT_COMPACTED_REVISION,

@@ -20,8 +20,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.consenso.examples.etcd.proto.Chore;
+import io.consenso.examples.etcd.proto.LeaseList;
 import io.consenso.storage.rocksdb.state.TableReader;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
@@ -79,6 +81,25 @@ class EtcdStoreTest {
             store.inspect(view -> assertThat(
                             new History(view).between(Place.startOf(4), 5).count())
                     .isEqualTo(1_400));
+        }
+    }
+
+    /** All commands have the same log time here, as those of a fast client can. */
+    @Test
+    void leasesAreListedInTheOrderInWhichTheyEnd(@TempDir Path directory) throws IOException {
+        try (BareStore store = new BareStore(directory)) {
+            Stream.of(
+                            grant(2),
+                            grant(4),
+                            grant(1),
+                            grant(3).toBuilder().setTTL(10).build())
+                    .forEach(store::apply);
+            store.apply(LeaseKeepAliveRequest.newBuilder().setID(2).build());
+
+            store.inspect(
+                    view -> assertThat(new Reads(view, bytes -> {}).leases().getLeasesList())
+                            .extracting(LeaseList.Item::getId)
+                            .containsExactly(3L, 4L, 1L, 2L));
         }
     }
 
