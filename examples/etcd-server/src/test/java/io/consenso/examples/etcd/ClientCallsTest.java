@@ -14,11 +14,14 @@ import io.consenso.spi.Transport;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
@@ -97,6 +100,7 @@ class ClientCallsTest {
             var unknown =
                     new Probe<>(channel, KVGrpc.getPutMethod(), false).send(PUT).read();
             demanding.assertEnds(EtcdError.NO_LEADER);
+            assertThat(status(members, leader).getErrorsList()).startsWith("etcdserver: no leader");
             new Probe<>(channel, KVGrpc.getPutMethod(), true).send(PUT).read().assertEnds(EtcdError.NO_LEADER);
             var old = GET.toBuilder().setSerializable(true).build();
             assertThat(KVGrpc.newBlockingStub(channel).range(old).getCount()).isZero();
@@ -298,6 +302,22 @@ class ClientCallsTest {
                             .getHeader()
                             .getRevision())
                     .isOne();
+        }
+    }
+
+    @Test
+    void membersAreListedByTheirUnsignedIds() throws Exception {
+        try (Members members = new Members(SMALL, 3, directory).start()) {
+            var list =
+                    ClusterGrpc.newBlockingStub(members.connect(0)).memberList(MemberListRequest.getDefaultInstance());
+
+            assertThat(list.getMembersList())
+                    .extracting(Member::getID)
+                    .hasSize(3)
+                    .isSortedAccordingTo(Long::compareUnsigned);
+            assertThat(list.getHeader().getMemberId()).isNotZero();
+            assertThat(list.getHeader().getRevision()).isZero();
+            assertThat(status(members, 0).getErrorsList()).doesNotContain("etcdserver: no leader");
         }
     }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
+import io.consenso.examples.etcd.store.EtcdError;
 import io.consenso.examples.etcd.store.Reads;
 import io.consenso.runtime.Replica;
 import io.etcd.jetcd.api.Member;
@@ -68,8 +69,9 @@ final class Cluster {
 
     MemberListResponse members(Reads reads) {
         var membership = replica.status().membership();
-        MemberListResponse.Builder response = MemberListResponse.newBuilder().setHeader(reads.header());
+        MemberListResponse.Builder response = MemberListResponse.newBuilder();
         Stream.concat(membership.voters().stream(), membership.learners().stream())
+                .sorted((one, other) -> Long.compareUnsigned(id(one), id(other)))
                 .forEach(peer -> response.addMembers(reads.member(peer.value())
                         .map(Member::toBuilder)
                         .orElseGet(Member::newBuilder)
@@ -92,6 +94,9 @@ final class Cluster {
                 .setRaftAppliedIndex(status.appliedIndex())
                 .setRaftTerm(status.epoch())
                 .setIsLearner(!status.membership().isVoter(replica.node().self()));
+        if (status.leader().isEmpty()) {
+            response.addErrors(EtcdError.NO_LEADER.status().getDescription());
+        }
         replica.health().problem().ifPresent(response::addErrors);
         return response.build();
     }
