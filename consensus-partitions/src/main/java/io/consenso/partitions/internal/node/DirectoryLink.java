@@ -69,6 +69,7 @@ final class DirectoryLink {
     private long assignmentVersion;
     private int missedReplies;
     private int searches;
+    private volatile boolean isLongSilent;
     private volatile Optional<String> advice = Optional.of("looks for the directory");
     private volatile Optional<String> refusal = Optional.empty();
     private volatile Optional<String> ofOthers = Optional.empty();
@@ -117,6 +118,11 @@ final class DirectoryLink {
         return leader;
     }
 
+    /** Returns whether the directory has not answered for longer than an election takes. Any thread. */
+    boolean isLongSilent() {
+        return isLongSilent;
+    }
+
     /** Returns the nodes outside the list that have greeted since the last reply of the directory. They may hold partitions. */
     Set<PeerId> unwanted() {
         return unwanted;
@@ -142,6 +148,7 @@ final class DirectoryLink {
         if (++missedReplies > MISSED_REPLIES_MAX) {
             leader = Optional.empty();
         }
+        isLongSilent = missedReplies * settings.intervalNanos() > settings.patienceNanos();
         leader.ifPresentOrElse(this::report, this::search);
     }
 

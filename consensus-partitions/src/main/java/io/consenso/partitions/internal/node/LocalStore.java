@@ -77,6 +77,17 @@ final class LocalStore {
         return found;
     }
 
+    /** Returns why the storage may lack a copy. Call it at the start. A copy that has just moved can look like a lost one. */
+    Optional<String> loss() {
+        if (!record.getFilled()) {
+            return Optional.of("has a new disk");
+        }
+        return confirmed.keySet().stream()
+                .filter(partition -> !found.contains(partition))
+                .findFirst()
+                .map(partition -> "has no data of " + settings.group(partition));
+    }
+
     NodeRecord record() {
         return record;
     }

@@ -95,7 +95,7 @@ record NodeHealth(
 
     /** Rule 5: only a new disk needs the directory to become ready. */
     private Optional<String> missingCopy() {
-        return store.record().getFilled() && link.leader().isEmpty()
+        return store.record().getFilled() && link.isLongSilent()
                 ? Optional.empty()
                 : agent.orders().missingCopy();
     }

@@ -43,9 +43,7 @@ final class Orders {
         this.store = store;
         this.replicas = replicas;
         this.inventory = inventory;
-        missingCopy = store.record().getFilled()
-                ? Optional.empty()
-                : Optional.of("has a new disk, and waits until the directory has checked its copies");
+        missingCopy = store.loss().map(loss -> loss + ", and waits until the directory has checked its copies");
     }
 
     void give(Optional<Identity> directory, Assignment assignment) {
