@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Decides when a node that has started may become ready, so that a rollout never takes the data of a majority.
@@ -37,6 +39,18 @@ final class MissingCopies {
         return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan).reasons(waiting);
     }
 
+    /** Returns the new disks, except those that wait for a group without a leader, which can take any time. */
+    static Set<String> soonReady(Round round, Optional<Plan> plan) {
+        MissingCopies missing = new MissingCopies(round, plan);
+        Set<String> nodes = new HashSet<>(missing.newDisks);
+        if (!nodes.isEmpty()) {
+            missing.rows()
+                    .filter(row -> round.survey().leader(row).isEmpty())
+                    .forEach(row -> nodes.removeAll(missing.awaited(row)));
+        }
+        return nodes;
+    }
+
     private MissingCopies(Round round, Optional<Plan> plan) {
         this.round = round;
         this.plan = plan;
@@ -53,21 +67,24 @@ final class MissingCopies {
 
     private Map<String, String> reasons(Set<String> waiting) {
         Map<String, String> reasons = new HashMap<>();
-        boolean hasHeardAll = round.hasHeardAll();
-        for (int partition = Names.DIRECTORY; partition < round.settings().count(); partition++) {
-            Row row = round.table().row(partition);
-            // A partition without any data has nothing to lose, and only its holders wait for a backup.
-            if (!hasHeardAll || hasData(partition)) {
-                for (String node : awaited(row)) {
-                    // One reason is enough, so later rows pass over fewer nodes.
-                    boolean isNewDisk = newDisks.remove(node);
-                    if (waiting.contains(node)) {
-                        reasons.computeIfAbsent(node, first -> reason(row, first, isNewDisk));
-                    }
+        for (Row row : rows().toList()) {
+            for (String node : awaited(row)) {
+                // One reason is enough, so later rows pass over fewer nodes.
+                boolean isNewDisk = newDisks.remove(node);
+                if (waiting.contains(node)) {
+                    reasons.computeIfAbsent(node, first -> reason(row, first, isNewDisk));
                 }
             }
         }
         return reasons;
+    }
+
+    /** A partition without any data has nothing to lose, and only its holders wait for a backup. */
+    private Stream<Row> rows() {
+        boolean hasHeardAll = round.hasHeardAll();
+        return IntStream.range(Names.DIRECTORY, round.settings().count())
+                .filter(partition -> !hasHeardAll || hasData(partition))
+                .mapToObj(round.table()::row);
     }
 
     private boolean hasData(int partition) {

@@ -38,7 +38,7 @@ final class Steps {
     private final Map<String, Integer> receiving = new HashMap<>();
     private final Map<String, Integer> sending = new HashMap<>();
 
-    /** The nodes that have not reported a copy that they should receive, and the new disks, which wait for each move. */
+    /** The nodes that have not reported a copy that they should receive, and the new disks that a move would keep unready. */
     private final Set<String> starting = new HashSet<>();
 
     Steps(Round round, Optional<Plan> plan, Map<String, NodeEntry> nodes, Set<String> eligible) {
@@ -49,7 +49,7 @@ final class Steps {
         survey = round.survey();
         mayFound = mayFound(round);
         isFounded = round.isFounded();
-        starting.addAll(survey.nodesWhere(state -> isFounded && !state.getFilled()));
+        starting.addAll(isFounded ? MissingCopies.soonReady(round, plan) : Set.of());
         spread = Comparator.comparingLong(this::pairsInOneZone)
                 .thenComparingLong(this::silent)
                 .thenComparingLong(
