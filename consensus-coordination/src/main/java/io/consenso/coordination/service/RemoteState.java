@@ -51,6 +51,9 @@ final class RemoteState {
     private final HeldReplies held = new HeldReplies();
     private final CompletableFuture<Throwable> fault = new CompletableFuture<>();
 
+    /** Used on the lane. */
+    private final RejectedPolls rejected;
+
     // Guarded by this.
     private final List<Poll> polls = new ArrayList<>();
     private StateCopy copy = new StateCopy();
@@ -90,6 +93,7 @@ final class RemoteState {
     private RemoteState(Client client, Host host) {
         this.client = client;
         this.host = host;
+        rejected = new RejectedPolls(client.requestTimeout());
         lane = Surroundings.capture().around(host.lane("coordination-state"));
     }
 
@@ -246,7 +250,9 @@ final class RemoteState {
         if (followHistory() || !remove(poll)) {
             return;
         }
-        if (reply != null) {
+        if (rejected.shouldRepeat(failure, host.nanoTime())) {
+            pause(poll);
+        } else if (reply != null) {
             answered(poll, reply);
         } else if (failure != null) {
             failed(failure, poll);
@@ -325,7 +331,7 @@ final class RemoteState {
         }
     }
 
-    /** Pauses the queries, unless this one has taken long. Returns false if no later query can succeed. */
+    /** Pauses the queries. Returns false if no later query can succeed. */
     private synchronized boolean rest(Throwable failure, Poll poll) {
         if (failure instanceof ConsensusException.TooLarge
                 && poll.query().getEvents().hasAfter()) {
@@ -333,9 +339,14 @@ final class RemoteState {
         } else if (!CoordinationClient.isTemporary(failure)) {
             return false;
         }
+        pause(poll);
+        return true;
+    }
+
+    /** Delays the next query, unless this one has taken long. */
+    private synchronized void pause(Poll poll) {
         isResting = true;
         lane.after(Math.max(0, poll.beganNanos() + CoordinationClient.RETRY_NANOS - host.nanoTime()), this::resume);
-        return true;
     }
 
     private synchronized void resume() {
