@@ -71,8 +71,8 @@ public final class Coordination implements AutoCloseable {
      * answers, it keeps a copy of the whole state instead, which must fit into one frame of the transport. Do not close
      * the remote client before {@link #closeAsync} has completed.
      *
-     * <p>The client follows the group with queries. It ends if the state machine or its views reject all of them for the
-     * {@code requestTimeout} of the remote client.
+     * <p>The client follows the group with queries. It ends if the state machine or its views reject the first one, or later
+     * all of them for the {@code requestTimeout} of the remote client.
      */
     public static Coordination on(Client remote, CoordinationOptions options) {
         return on(remote, options, Host.system());

@@ -13,12 +13,14 @@ import org.slf4j.Logger;
 /**
  * Decides whether a {@link RemoteState} repeats a query that the state machine has rejected. The query passes through code of
  * the application, whose fault may pass. It counts as lasting when all queries have been rejected for the timeout of a
- * request, because the replies of commands wait meanwhile. Not thread-safe.
+ * request, because the replies of commands wait meanwhile. A group that has never answered probably runs another state
+ * machine, so that fault counts at once. Not thread-safe.
  */
 final class RejectedPolls {
     private static final Logger LOG = ForeignText.logger(Coordination.class);
 
     private final long timeoutNanos;
+    private boolean hasAnswered;
     private OptionalLong sinceNanos = OptionalLong.empty();
     private OptionalLong loggedAtNanos = OptionalLong.empty();
 
@@ -28,7 +30,8 @@ final class RejectedPolls {
 
     /** Notes how a query has ended. Returns whether it was rejected and should be repeated. */
     boolean shouldRepeat(@Nullable Throwable failure, long nowNanos) {
-        if (!(failure instanceof ConsensusException.Rejected)) {
+        hasAnswered |= failure == null;
+        if (!hasAnswered || !(failure instanceof ConsensusException.Rejected)) {
             sinceNanos = OptionalLong.empty();
             return false;
         }

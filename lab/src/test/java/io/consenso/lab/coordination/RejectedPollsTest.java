@@ -111,6 +111,14 @@ class RejectedPollsTest {
         assertThat(failuresLeft).isEqualTo(left);
     }
 
+    @Test
+    void aGroupThatRejectsTheFirstQueryIsRefusedAtOnce() {
+        failuresLeft = ALWAYS;
+        simulation.run(SOON);
+        assertThat(coordination.health().isLive()).isFalse();
+        assertThat(coordination.health().problem().orElseThrow()).contains("no view today");
+    }
+
     private Coordination open() {
         cluster.awaitLeader(LIMIT);
         remote.start();
