@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * Decides when a node that has started may become ready, so that a rollout never takes the data of a majority.
  *
  * <p>The rule: a node waits for each group that may count on a copy which the node lacks. A new disk does not know what the
- * old one had. So it waits for each move to it, and for each row that cannot tell who lacks a copy. Only the committed row
- * can rule a node out; a report that is missing or outdated cannot.
+ * old one had. So it waits for each move to it, and for each row that cannot tell who lacks a copy. Another node does so
+ * only for the copies that it has lost. Only the committed row can rule a node out; a report that is missing or outdated cannot.
  */
 final class MissingCopies {
     /** A directory of this size survives the loss of a disk. */
@@ -92,14 +92,16 @@ final class MissingCopies {
     }
 
     private Set<String> awaited(Row row) {
+        Set<String> emptied = new HashSet<>(newDisks);
+        emptied.addAll(survey.nodesWhere(state -> state.getLostList().contains(row.getPartition())));
         if (!round.isConfirmed(row)) {
-            return Set.copyOf(newDisks);
+            return emptied;
         }
         Set<String> nodes = new HashSet<>(row.getLostList());
         nodes.addAll(Table.without(row.getHoldersList(), survey.at(row.getPartition(), Holding.Stage.MEMBER)));
-        Table.joining(row).stream().filter(newDisks::contains).forEach(nodes::add);
+        Table.joining(row).stream().filter(emptied::contains).forEach(nodes::add);
         if (row.getDoubt() != 0) {
-            nodes.addAll(newDisks);
+            nodes.addAll(emptied);
         }
         if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);

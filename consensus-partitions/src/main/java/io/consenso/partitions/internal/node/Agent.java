@@ -345,6 +345,7 @@ final class Agent {
         if (Removals.mayDelete(held, duty, answer)) {
             replicas.close(partition);
             if (Removals.mayDelete(held, duty, answer)) {
+                store.hold(inventory.members().filter(other -> other != partition));
                 replicas.delete(partition);
                 // Rule 4: only now does the report lack the partition.
                 inventory.remove(partition);

@@ -223,6 +223,7 @@ final class DirectoryLink {
                 .setList(reader.get().digest())
                 .setFounded(record.getFounded())
                 .setFilled(record.getFilled())
+                .addAllLost(record.getLostList())
                 .setHasAllCopies(agent.orders().hasAllCopies());
         return record.hasDirectory() ? state.setDirectory(record.getDirectory()) : state;
     }

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 
 /**
  * What this node has of each partition, as it reports that to the directory. The lane of the agent changes it; any thread reads
@@ -56,6 +57,13 @@ final class Inventory {
 
     Set<Integer> partitions() {
         return holdings.keySet();
+    }
+
+    /** Returns the partitions whose copies are members, as far as they know. */
+    Stream<Integer> members() {
+        return holdings.values().stream()
+                .filter(holding -> holding.getStage() == Holding.Stage.MEMBER)
+                .map(Holding::getPartition);
     }
 
     /** Returns a view of the partitions whose copies are not ready. Any thread. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What a node has stored of the partitions, and its {@link NodeRecord}. Any thread reads; the lane of the agent writes. */
 final class LocalStore {
@@ -57,6 +58,10 @@ final class LocalStore {
                 found.add(Names.DIRECTORY);
             }
         }
+        SortedSet<Integer> lost = new TreeSet<>(record.getHeldList());
+        lost.removeAll(found);
+        lost.addAll(record.getLostList());
+        record = record.toBuilder().clearLost().addAllLost(lost).build();
     }
 
     private void requireLayout(PeerId self, Layout stored) {
@@ -77,15 +82,17 @@ final class LocalStore {
         return found;
     }
 
-    /** Returns why the storage may lack a copy. Call it at the start. A copy that has just moved can look like a lost one. */
+    /** Returns why the storage may lack a copy. */
     Optional<String> loss() {
         if (!record.getFilled()) {
             return Optional.of("has a new disk");
         }
-        return confirmed.keySet().stream()
-                .filter(partition -> !found.contains(partition))
-                .findFirst()
-                .map(partition -> "has no data of " + settings.group(partition));
+        return record.getLostList().stream().findFirst().map(lost -> "has lost its copy of " + settings.group(lost));
+    }
+
+    /** Stores which copies the next start must find. */
+    void hold(Stream<Integer> partitions) throws IOException {
+        save(record.toBuilder().clearHeld().addAllHeld(partitions.toList()).build());
     }
 
     NodeRecord record() {
@@ -125,6 +132,9 @@ final class LocalStore {
             next.setDirectory(directory);
         } else if (Identities.confirms(directory, record.getDirectory()) || !record.hasDirectory()) {
             next.setDirectory(directory);
+        }
+        if (isFilled) {
+            next.clearLost();
         }
         groupIds.forEach((partition, id) -> next.addConfirmed(
                 Confirmation.newBuilder().setPartition(partition).setGroupId(id)));

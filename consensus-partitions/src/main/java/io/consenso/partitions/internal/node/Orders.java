@@ -86,6 +86,7 @@ final class Orders {
         Given orders = given;
         try {
             store.promise(promised);
+            store.hold(inventory.members());
             List<Integer> concerned = orders == followed ? List.of() : follow(orders);
             followed = orders;
             failure = Optional.empty();
