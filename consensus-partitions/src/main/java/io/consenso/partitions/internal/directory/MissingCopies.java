@@ -30,6 +30,10 @@ final class MissingCopies {
     private final Survey survey;
     private final Optional<Plan> plan;
     private final Set<String> newDisks;
+
+    /** The nodes that report a lost copy, by partition. */
+    private final Map<Integer, Set<String>> losses = new HashMap<>();
+
     private final List<String> arrived;
     private final int agreedCopies;
 
@@ -56,6 +60,11 @@ final class MissingCopies {
         this.plan = plan;
         survey = round.survey();
         newDisks = new HashSet<>(survey.nodesWhere(state -> !state.getFilled()));
+        survey.nodes().forEach((node, said) -> {
+            for (int partition : said.state().getLostList()) {
+                losses.computeIfAbsent(partition, first -> new HashSet<>()).add(node);
+            }
+        });
         arrived = round.nodes().values().stream()
                 .filter(NodeEntry::getJoined)
                 .map(NodeEntry::getId)
@@ -93,7 +102,7 @@ final class MissingCopies {
 
     private Set<String> awaited(Row row) {
         Set<String> emptied = new HashSet<>(newDisks);
-        emptied.addAll(survey.nodesWhere(state -> state.getLostList().contains(row.getPartition())));
+        emptied.addAll(losses.getOrDefault(row.getPartition(), Set.of()));
         if (!round.isConfirmed(row)) {
             return emptied;
         }
