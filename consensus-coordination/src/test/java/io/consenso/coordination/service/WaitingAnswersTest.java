@@ -31,7 +31,7 @@ class WaitingAnswersTest {
     private static final int FITTING = 5;
     private static final CoordinationReply LARGE = replyOf(1_000);
 
-    /** Stands for a query that no leader confirms before its deadline. */
+    /** If the test gives this reply, the query instead fails with NotLeader at its deadline. */
     private static final CoordinationReply UNCONFIRMED = replyOf(0);
 
     private final Simulation simulation = new Simulation(1);
