@@ -22,6 +22,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /**
  * Publishes the partitions on one node like one replica, whichever copies come and go. So the number of meters does not depend on
@@ -52,7 +53,7 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         Meters<Partitions> meters = new Meters<>(registry, tags, partitions, PartitionMetrics::folded);
-        meters.addHealth(Partitions::health, PartitionMetrics::hasAdvice);
+        meters.addHealth(Partitions::health, all -> advice(all).isPresent());
         meters.addShared();
         meters.own("partitions", "The number of partitions", Partitions::count);
         meters.own(
@@ -70,9 +71,11 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
         removals.add(meters::removeAll);
     }
 
-    private static boolean hasAdvice(Partitions all) {
-        return all.advice().isPresent()
-                || all.replicas().values().stream().anyMatch(one -> one.advice().isPresent());
+    /** Names only the first copy that has advice, because a cause such as a wrong clock affects all. */
+    private static Optional<String> advice(Partitions all) {
+        Stream<String> ofCopies = all.replicas().values().stream()
+                .flatMap(copy -> copy.advice().map(text -> copy.group() + ": " + text).stream());
+        return Stream.concat(all.advice().stream(), ofCopies.limit(1)).reduce((left, right) -> left + "; " + right);
     }
 
     private static ToDoubleFunction<Partitions> folded(Meters.Fold fold, ToDoubleFunction<Replica> value) {
@@ -129,7 +132,7 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
         return new Probe.Subject(
                 name(),
                 health,
-                partitions.advice(),
+                advice(partitions),
                 !health.isReady() && partitions.replicas().isEmpty());
     }
 

@@ -5,11 +5,13 @@ package io.consenso.micrometer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.partitions.Partitions;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -128,6 +130,22 @@ class PartitionMetricsTest {
         b.process().crash();
         runUntil(() -> value(a, "partitions.leaderless") == 2 && value(a, "advice") == 1);
         assertThat(get(a, "/ready")).startsWith("200 ready\n").contains("[b] do not report");
+    }
+
+    @Test
+    void aReadyNodeShowsThatTheLogTimeOfAPartitionIsAhead() {
+        Running a = start("a");
+        a.process().clock().stepWall(Duration.ofDays(30));
+        runUntil(() -> value(a, "leader") == COUNT && value(a, "ready") == 1);
+        Replica copy = List.copyOf(a.partitions().replicas().values()).get(0);
+        runUntil(a.process().call(() -> copy.propose(Bytes.EMPTY))::isDone);
+        a.process().clock().stepWall(Duration.ofDays(-30));
+        runUntil(() -> copy.advice().isPresent());
+
+        assertThat(get(a, "/ready"))
+                .startsWith("200 ready\n")
+                .contains("orders.0-of-4: synchronize the clocks")
+                .containsOnlyOnce("the log time is 30 days ahead");
     }
 
     @Test

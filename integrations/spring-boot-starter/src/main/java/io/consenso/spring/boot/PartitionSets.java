@@ -128,7 +128,7 @@ final class PartitionSets {
         return details;
     }
 
-    private static Map<String, Object> details(Partitions partitions) {
+    static Map<String, Object> details(Partitions partitions) {
         Collection<Replica> replicas = partitions.replicas().values();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("count", partitions.count());
@@ -136,11 +136,10 @@ final class PartitionSets {
         details.put("leaders", count(replicas, replica -> replica.status().role() == Role.LEADER));
         details.put("migrations", count(replicas, replica -> replica.migration().isPresent()));
         partitions.health().problem().ifPresent(problem -> details.put("problem", problem));
-        partitions
-                .advice()
-                .or(() -> replicas.stream()
-                        .flatMap(replica -> replica.advice().map(advice -> replica.group() + ": " + advice).stream())
-                        .findFirst())
+        Stream<String> ofCopies = replicas.stream()
+                .flatMap(replica -> replica.advice().map(advice -> replica.group() + ": " + advice).stream());
+        Stream.concat(partitions.advice().stream(), ofCopies.limit(1))
+                .reduce((left, right) -> left + "; " + right)
                 .ifPresent(advice -> details.put("advice", advice));
         return details;
     }
