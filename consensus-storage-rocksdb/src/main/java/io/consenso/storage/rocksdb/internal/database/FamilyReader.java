@@ -32,6 +32,9 @@ final class FamilyReader {
     /** How many parts of split gaps wait for their test. In a short queue, reads join them before that. */
     private static final int UNTESTED_MAX = 32;
 
+    /** From so many puts of one write into a gap on, one test for all is cheaper than a part between each two. */
+    private static final int BURST_ROWS = 4;
+
     /** How many rows of a queue are read at once. Passing them after their deletion must not get a read stuck. */
     private static final int HEAD_ROWS = 32;
 
@@ -179,13 +182,22 @@ final class FamilyReader {
         if (!isWatched) {
             return;
         }
-        for (Row row : written) {
+        boolean testsBursts = true;
+        for (int i = 0; i < written.size(); i++) {
+            Row row = written.get(i);
             heads.follow(row);
             List<Gaps.Gap> parts = row.value == null ? List.of() : split(row.key);
             if (parts.isEmpty()) {
                 continue;
             }
-            if (++splits % (UNTESTED_MAX / 2) == 0) {
+            Gaps.Gap upper = parts.get(parts.size() - 1);
+            if (testsBursts
+                    && i + BURST_ROWS <= written.size()
+                    && upper.keys().contains(written.get(i + BURST_ROWS - 1).key)) {
+                // If many deleted rows lie between the puts, further tests would only add to those of the parts.
+                testsBursts = dropIfShort(upper);
+                untested.addAll(parts);
+            } else if (++splits % (UNTESTED_MAX / 2) == 0) {
                 // Rising keys would split the same end of a gap for ever.
                 for (Gaps.Gap part : parts) {
                     dropIfShort(part);
@@ -210,10 +222,11 @@ final class FamilyReader {
         return parts;
     }
 
-    private void dropIfShort(Gaps.Gap gap) throws RocksDBException {
+    /** Returns whether it has removed the gap, or its start. */
+    private boolean dropIfShort(Gaps.Gap gap) throws RocksDBException {
         synchronized (this) {
             if (!gaps.has(gap)) {
-                return;
+                return false;
             }
         }
         Portion portion = Portion.read(db, family, latest, gap.keys(), 1, true);
@@ -221,7 +234,7 @@ final class FamilyReader {
             // These are later puts of the same write. Many deleted rows may lie behind them.
             portion = Portion.read(db, family, latest, gap.keys(), Integer.MAX_VALUE, true);
         } else if (portion.end() == Portion.End.STUCK) {
-            return;
+            return false;
         }
         synchronized (this) {
             gaps.remove(gap);
@@ -229,6 +242,7 @@ final class FamilyReader {
                 gaps.add(portion.rest(gap.keys()), gap.since(), snapshots);
             }
         }
+        return true;
     }
 
     /** Returns the gaps for {@link #restoreGaps}; no bytes if there are none. */
