@@ -15,17 +15,16 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The tables during one command or callback. */
 final class CommandTables implements Tables, Indexes.Rows {
     // These limits decide about writes and rejections, so all builds need the same.
-    private static final int INDEX_RANGE_ROWS_MAX = 10_000;
-
-    /** A small range of a table is deleted row by row, because stale entries need a sweep of each whole index. */
+    // A small range is deleted like single rows. A larger one needs a sweep of each whole index, or an undo log.
     private static final int SMALL_RANGE_ROWS_MAX = 1_000;
-
     private static final long SMALL_RANGE_BYTES_MAX = 1 << 20;
 
     private final StateDatabase database;
@@ -131,6 +130,10 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     private void store(String family, byte[] key, byte @Nullable [] value) {
         batch.put(family, key, value);
+        digestRow(family, key, value);
+    }
+
+    private void digestRow(String family, byte[] key, byte @Nullable [] value) {
         if (digest != null) {
             digest.digestRow(family, Bytes.wrap(key), value == null ? null : Bytes.wrap(value));
         }
@@ -142,9 +145,13 @@ final class CommandTables implements Tables, Indexes.Rows {
         String table = database.familyOf(range.table().name());
         TableIndex<?, K, V> index = range.index();
         KeyRange keys = range.keys();
+        if (index != null) {
+            deleteThrough(index, keys);
+            return;
+        }
         List<TableIndex<?, ?, ?>> ofTable = indexes.of(table);
         boolean leavesEntries = !ofTable.isEmpty() && !keys.covers(KeyRange.ALL);
-        List<byte[]> rows = index != null ? keysIn(index, keys) : leavesEntries ? keysIfFew(table, keys) : null;
+        List<byte[]> rows = leavesEntries ? keysIfFew(table, keys) : null;
         if (rows != null) {
             rows.forEach(key -> write(range.table(), key, null));
         } else if (!keys.isEmpty()) {
@@ -177,27 +184,74 @@ final class CommandTables implements Tables, Indexes.Rows {
         return keys;
     }
 
-    /** The rows of a range of an index lie anywhere in the table. */
-    private <K, V> List<byte[]> keysIn(TableIndex<?, K, V> index, KeyRange range) {
-        indexes.requireReadable(index);
-        List<byte[]> keys = new ArrayList<>();
-        long bytes = 0;
-        for (Iterator<IndexScan.Found<K, V>> found =
-                        IndexScan.of(this, index, range).iterator();
-                found.hasNext(); ) {
+    /**
+     * The first rows of a range of an index.
+     *
+     * @param rest the entries behind them, or null if the range is small and these are all its rows
+     */
+    private record Part(List<Row> rows, @Nullable KeyRange rest) {}
+
+    private <K, V> Part firstPart(TableIndex<?, K, V> index, KeyRange range, long earlierBytes) {
+        List<Row> rows = new ArrayList<>();
+        long bytes = earlierBytes;
+        for (var found = IndexScan.of(this, index, range).iterator(); found.hasNext(); ) {
             IndexScan.Found<K, V> row = found.next();
-            keys.add(row.key());
-            bytes += row.bytes();
-            if (keys.size() > INDEX_RANGE_ROWS_MAX || bytes > COMMAND_BYTES_MAX) {
-                throw new ConsensusException.Rejected(
-                        "RANGE_TOO_LARGE",
-                        "a range of the index " + index + " can be deleted only up to " + INDEX_RANGE_ROWS_MAX
-                                + " rows and " + COMMAND_BYTES_MAX
-                                + " bytes; delete the rows of scan(range).limit(1000) in each of several commands,"
-                                + " or a range of the table's own key, which has no limit");
+            rows.add(new Row(row.key(), row.value()));
+            bytes += Row.size(row.key(), row.value());
+            if (rows.size() > SMALL_RANGE_ROWS_MAX || bytes > SMALL_RANGE_BYTES_MAX) {
+                return new Part(rows, range.after(row.entry()));
             }
         }
-        return keys;
+        return new Part(rows, null);
+    }
+
+    /** The rows of a range of an index lie anywhere in the table, so each needs its own deletion. */
+    private void deleteThrough(TableIndex<?, ?, ?> index, KeyRange range) {
+        indexes.requireReadable(index);
+        Part part = firstPart(index, range, batch.unsavedBytes());
+        if (part.rest() == null) {
+            part.rows().forEach(row -> write(index.table(), row.key, null));
+            return;
+        }
+        requireRoom(Row.size(range.lower, range.upper));
+        // The digest keeps its rows in the heap until the command ends, so it gets one for all keys.
+        var checksum = new CRC32C();
+        while (true) {
+            part.rows().forEach(row -> checksum.update(row.key));
+            deleteUncounted(index, part.rows());
+            KeyRange rest = part.rest();
+            if (rest == null || rest.isEmpty()) {
+                break;
+            }
+            // The next part may throw, and the application may catch that and go on.
+            batch.deleteSaved(index.family(), range.before(rest));
+            part = firstPart(index, rest, 0);
+        }
+        erase(index.family(), range);
+        digestRow("keys of " + index.family(), Bytes.ofLong(checksum.getValue()).toArray(), null);
+    }
+
+    /** Deletes rows with their entries. The caller deletes the saved entries of this index, as a range. */
+    private void deleteUncounted(TableIndex<?, ?, ?> index, List<Row> rows) {
+        String table = index.table().name();
+        Map<String, List<byte[]>> early = new TreeMap<>();
+        for (Row row : rows) {
+            boolean isInHeap = batch.unsaved(table).containsKey(row.key);
+            List<Indexes.Change> changes = new ArrayList<>(indexes.changes(batch, table, row.key, row.value, null));
+            changes.add(new Indexes.Change(table, new Row(row.key, null)));
+            for (Indexes.Change change : changes) {
+                if (isInHeap) {
+                    batch.putUncounted(change.family(), change.entry().key, null);
+                    if (!change.isNote()) {
+                        digestRow(change.family(), change.entry().key, null);
+                    }
+                } else if (!change.family().equals(index.family())) {
+                    early.computeIfAbsent(change.family(), family -> new ArrayList<>())
+                            .add(change.entry().key);
+                }
+            }
+        }
+        early.forEach(batch::deleteEarly);
     }
 
     private void erase(String family, KeyRange keys) {

@@ -3,7 +3,6 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.storage.rocksdb.internal.rows.KeyRange;
-import io.consenso.storage.rocksdb.internal.rows.Row;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
@@ -28,9 +27,8 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
     /** The keys of the table that may have stale entries. Read when one is met. */
     private KeyRange deleted = KeyRange.NONE;
 
-    /** @param bytes what a put of the row counts */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Found<K, V>(byte[] key, long bytes, Map.Entry<K, V> row) {}
+    record Found<K, V>(byte[] entry, byte[] key, byte[] value, Map.Entry<K, V> row) {}
 
     private IndexScan(Indexes.Rows stored, TableIndex<?, K, V> index, KeyRange range) {
         this.stored = stored;
@@ -66,7 +64,7 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
         if (!Arrays.equals(index.entryOf(key, row), entry)) {
             throw Indexes.changed(index);
         }
-        return new Found<>(key, Row.size(key, value), row);
+        return new Found<>(entry, key, value, row);
     }
 
     /** Only the deletion of a range explains an entry without its row. Returns the keys that it covers. */

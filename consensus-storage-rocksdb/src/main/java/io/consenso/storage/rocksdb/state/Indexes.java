@@ -103,15 +103,17 @@ final class Indexes {
 
     /** Returns what a write to a table changes in its indexes. Rejects a duplicate, and writes nothing. */
     List<Change> changes(IndexedBatch batch, String table, byte[] key, byte @Nullable [] value) {
-        List<TableIndex<?, ?, ?>> indexes = of(table);
-        if (indexes.isEmpty()) {
-            return List.of();
-        }
+        return of(table).isEmpty() ? List.of() : changes(batch, table, key, batch.get(table, key), value);
+    }
+
+    /** Returns the changes for a row whose current value the caller has read. */
+    List<Change> changes(
+            IndexedBatch batch, String table, byte[] key, byte @Nullable [] current, byte @Nullable [] value) {
         // The new row is decoded, too. A codec may round a field, and a later write sees only what it has stored.
-        var before = new StoredRow(key, batch.get(table, key));
+        var before = new StoredRow(key, current);
         var after = new StoredRow(key, value);
         List<Change> changes = new ArrayList<>();
-        for (TableIndex<?, ?, ?> index : indexes) {
+        for (TableIndex<?, ?, ?> index : of(table)) {
             requireComplete(index);
             byte[] gone = before.entryIn(index);
             byte[] added = after.entryIn(index);

@@ -98,11 +98,20 @@ final class OpenTables {
             migration.followCommand();
         }
         batch.save();
+        batch.keepEarlyDeletions(this::followEarlyDeletions);
+    }
+
+    private void followEarlyDeletions(String family, List<byte[]> keys) {
+        if (migration != null) {
+            migration.followEarlyDeletions(family, keys);
+            batch.save();
+        }
     }
 
     /** Follows each command, and undoes it unless it was saved. */
     void end() {
         batch.rollBack();
+        batch.undoEarlyDeletions();
         database.requireIntact();
         indexes.stale().removeReported();
     }

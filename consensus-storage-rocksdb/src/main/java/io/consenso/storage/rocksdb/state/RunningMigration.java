@@ -206,6 +206,22 @@ final class RunningMigration {
         }
     }
 
+    /** Follows a part of {@link IndexedBatch#deleteEarly}. Its command is saved, and may have put these keys again. */
+    void followEarlyDeletions(String family, List<byte[]> keys) {
+        for (int pass = 0; pass < shadows.size(); pass++) {
+            if (layout.passes().get(pass).source().equals(family)) {
+                for (byte[] key : keys) {
+                    if (!cursor.hasRead(pass, key)) {
+                        cursor.addUnread(-1);
+                    } else if (batch.get(family, key) == null) {
+                        setDirty(pass, key, shadows.get(pass).has(key));
+                    }
+                }
+                storeCursor();
+            }
+        }
+    }
+
     private void followDeletion(int pass, KeyRange range) {
         MigrationLayout.Pass step = layout.passes().get(pass);
         if (step.keepsKeys()) {

@@ -24,15 +24,13 @@ public interface Tables extends TableReader {
     <K> void delete(Table<K, ?> table, K key);
 
     /**
-     * Removes all rows of a range. For a range of a table, this counts as a small write, and the time does not
+     * Removes all rows of a range of any size, which counts as a small write. For a range of a table, the time does not
      * depend on the rows. Their files are freed in the background. If a large part of a table with indexes goes, its entries
      * are hidden at once and removed while later commands run. The first scan that meets them has to pass them.
      *
-     * <p>A range of an index is deleted row by row, because its rows lie anywhere in the table.
-     *
-     * @throws ConsensusException.Rejected with the code {@code RANGE_TOO_LARGE} if a range of an index has more
-     *     than 10,000 rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing. Delete the rows of {@code
-     *     scan(range).limit(1000)} in each of several commands instead
+     * <p>A range of an index is deleted row by row, because its rows lie anywhere in the table. That needs little heap,
+     * but all other commands wait, and a replica is not ready once a command has run for 2 s. To keep commands short,
+     * delete the rows of {@code scan(range).limit(1000)} in each of several commands instead.
      */
     default <K, V> void deleteRange(Range<K, V> range) {
         scan(range).map(Map.Entry::getKey).toList().forEach(key -> delete(range.table(), key));

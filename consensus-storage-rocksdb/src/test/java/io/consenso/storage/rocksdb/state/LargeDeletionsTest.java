@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeDeletionsTest {
     private static final int KEYS = 24_000;
     private static final int STEPS = 40;
-    private static final int INDEX_RANGE_ROWS_MAX = 10_000;
 
     private static final Table<Long, Long> ROWS = Table.of("rows", long.class, Codec.LONG);
     private static final TableIndex<Long, Long, Long> UNIQUE = ROWS.index("unique", long.class, value -> value)
@@ -215,12 +214,8 @@ class LargeDeletionsTest {
     }
 
     private void delete(Tables tables, Selection selection) {
-        if (selection.range().index() != null && selection.in(model).size() > INDEX_RANGE_ROWS_MAX) {
-            assertThatThrownBy(() -> tables.deleteRange(selection.range())).hasMessageContaining("RANGE_TOO_LARGE");
-        } else {
-            tables.deleteRange(selection.range());
-            model.entrySet().removeIf(selection.has());
-        }
+        tables.deleteRange(selection.range());
+        model.entrySet().removeIf(selection.has());
     }
 
     private static Selection select(TableReader tables, SplittableRandom random) {

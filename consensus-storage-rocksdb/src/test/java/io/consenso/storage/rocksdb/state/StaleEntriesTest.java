@@ -186,8 +186,6 @@ class StaleEntriesTest {
         machine = builds.open(counting());
         machine.run(tables -> LongStream.rangeClosed(0, rows).forEach(key -> tables.put(ROWS, key, key)));
         Range<Long, Long> range = UNIQUE.all().below(rows);
-        assertThatThrownBy(() -> machine.run(tables -> tables.deleteRange(range)))
-                .hasMessageContaining("RANGE_TOO_LARGE");
 
         for (var repeats = new AtomicBoolean(true); repeats.get(); ) {
             assertThat(steps(() -> machine.run(tables -> repeats.set(dropSome(tables, range)))))

@@ -235,14 +235,11 @@ class TableIndexTest {
     }
 
     @Test
-    void aLargeRangeOfAnIndexIsRefusedButNotTheWholeTable() throws IOException {
+    void aLargeTableIsDeletedWithItsIndex() throws IOException {
         ScriptedMachine machine = builds.open(with(BY_VALUE));
         machine.run(tables -> IntStream.rangeClosed(0, 10_000).forEach(i -> tables.put(A, "k" + i, "")));
 
         machine.run(tables -> {
-            assertThatThrownBy(() -> tables.deleteRange(BY_VALUE.where("")))
-                    .hasMessageContaining("[code=RANGE_TOO_LARGE]")
-                    .hasMessageContaining("scan(range).limit(1000)");
             assertThat(tables.getAll(A, List.of("k1", "none", "k0")).keySet()).containsExactly("k1", "k0");
             tables.deleteRange(A.all());
         });

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class IndexedBatch {
     private final Map<String, BufferedRows> saved = new HashMap<>();
     private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
     private final Map<String, Gaps> deleted = new HashMap<>();
+    private final EarlyDeletions early;
 
     /** The families with {@link #unsaved} writes, so that a command does not pay for all others. */
     private final List<String> written = new ArrayList<>();
@@ -43,6 +45,7 @@ public final class IndexedBatch {
 
     public IndexedBatch(StateDatabase database) {
         this.database = database;
+        early = new EarlyDeletions(database);
     }
 
     /** Keeps the buffer small, because commands wait while the first part of a migration writes it. */
@@ -63,6 +66,8 @@ public final class IndexedBatch {
     public Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range, Runnable requireValid) {
         write(family);
         Scan.Source stored = new Scan.Source() {
+            private long earlyPartsAtRead;
+
             @Override
             public void requireValid() {
                 requireValid.run();
@@ -70,11 +75,15 @@ public final class IndexedBatch {
 
             @Override
             public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
+                earlyPartsAtRead = early.parts();
                 return readSaved(family, keys, rowsMax, target);
             }
 
             @Override
             public boolean hides(byte[] key) {
+                if (early.parts() != earlyPartsAtRead) {
+                    return get(family, key) == null;
+                }
                 return isInDeletedRange(family, key) && !unsaved(family).containsKey(key);
             }
         };
@@ -118,8 +127,9 @@ public final class IndexedBatch {
         return unsaved.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
+    /** Returns false if a rejection of the command would not change this family. */
     public boolean hasUnsaved(String family) {
-        return written.contains(family) || deleted.containsKey(family);
+        return written.contains(family) || deleted.containsKey(family) || early.parts() > 0;
     }
 
     public byte @Nullable [] get(String family, byte[] key) {
@@ -130,7 +140,7 @@ public final class IndexedBatch {
         return isInDeletedRange(family, key) ? null : getSaved(family, key);
     }
 
-    /** Returns the value at the save point. */
+    /** Returns the value at the save point, unless {@link #deleteEarly} has removed it. */
     public byte @Nullable [] getSaved(String family, byte[] key) {
         BufferedRows buffered = saved.get(family);
         Row row = buffered == null ? null : buffered.find(key);
@@ -169,6 +179,25 @@ public final class IndexedBatch {
     /** Deletes the keys of a range that were written before the save point. Uncounted, like {@link #putUncounted}. */
     public void deleteSaved(String family, KeyRange range) {
         deleted.computeIfAbsent(family, name -> new Gaps()).add(range, 0, List.of());
+    }
+
+    /**
+     * Deletes keys that have no {@link #unsaved} write, and keeps nothing in the heap. The command must end with {@link
+     * #keepEarlyDeletions} or {@link #undoEarlyDeletions}.
+     */
+    public void deleteEarly(String family, List<byte[]> keys) {
+        write();
+        early.delete(family, keys);
+    }
+
+    /** Passes on the families and keys of {@link #deleteEarly} in parts. The follower may write and save. */
+    public void keepEarlyDeletions(BiConsumer<String, List<byte[]>> follower) {
+        early.end(follower);
+    }
+
+    /** Does nothing if they were kept. */
+    public void undoEarlyDeletions() {
+        early.undo();
     }
 
     public long unsavedBytes() {
