@@ -118,7 +118,8 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
 
     /**
      * Returns the replicas on this node by partition, for views, metrics and administration. The map is a copy. A replica is
-     * closed when its partition has moved away, so do not keep it, and do not close it.
+     * closed when its partition has moved away, so do not keep it, and do not close it. After a start, it is missing and not
+     * ready until the wanted nodes have shown no later restore. That waits 6 intervals for silent ones, and 30 for their list.
      */
     public SortedMap<Integer, Replica> replicas() {
         return running.replicas();

@@ -52,7 +52,7 @@ final class PartitionMutantTest extends MutantTest {
                         "serves-during-the-founding",
                         "A partition serves only after the directory has stored the ids.",
                         "Agent",
-                        "confirmedId != null && confirmedId == groupId",
+                        "confirmed != null && confirmed.getGroupId() == groupId",
                         "groupId != 0"),
                 mutant(
                         "deletes-on-the-word-of-the-directory",
@@ -86,6 +86,13 @@ final class PartitionMutantTest extends MutantTest {
                         "Lookups",
                         "if (store.record().getFounded()) {",
                         "if (store.record().getFounded() && link.leader().isPresent()) {"),
+                mutant(
+                                "serves-before-it-compares",
+                                "A copy serves only after its node has asked for later histories.",
+                                "OtherHistories",
+                                "waiting.addAll(store.confirmed().keySet());",
+                                "")
+                        .foundBy("OldMajorityTest#itWaitsForTheRestoredNodes"),
                 mutant(
                         "silence-moves-copies",
                         "Silence moves nothing, unless the operator sets a time.",

@@ -14,6 +14,8 @@ import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Assignment;
+import io.consenso.partitions.proto.Confirmation;
+import io.consenso.partitions.proto.Conflict;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.Identity;
@@ -37,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * Makes the replicas of this node follow its {@link Orders}, and keeps its {@link Inventory}. It works on a lane of its own,
@@ -69,7 +72,7 @@ final class Agent {
     private final Map<Integer, Failure> failures = new ConcurrentSkipListMap<>();
     private final Set<Integer> foreign = new ConcurrentSkipListSet<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
-    private volatile boolean isReplaced;
+    private volatile Set<Integer> stopped = Set.of();
     private volatile boolean isClosed;
 
     // Lane only.
@@ -116,16 +119,21 @@ final class Agent {
         wake();
     }
 
-    /** Sets whether a restore on other nodes has replaced the partitions of this one. Then none of them serves. */
-    void setReplaced(boolean isNow) {
-        if (isReplaced != isNow) {
-            isReplaced = isNow;
+    /** Keeps the partitions of both sets from serving at once, and stores the conflicts soon. See {@link OtherHistories}. */
+    void suspend(List<Conflict> conflicts, Set<Integer> inConflict, Set<Integer> waiting) {
+        orders.keep(conflicts);
+        Set<Integer> before = stopped;
+        stopped = inConflict;
+        if (replicas.suspend(
+                        Stream.concat(inConflict.stream(), waiting.stream()).toList())
+                || !before.equals(inConflict)) {
             visitSoon(replicas.all().keySet());
         }
     }
 
+    /** Returns whether another directory may have replaced all partitions of this node. */
     boolean isReplaced() {
-        return isReplaced;
+        return stopped.contains(Names.DIRECTORY);
     }
 
     void consume(int partition, String name, FeedHandler<Bytes> handler) {
@@ -314,19 +322,17 @@ final class Agent {
 
     /** Decides whether the replica serves, and notes it for the directory. Returns whether it is a ready member at rest. */
     private boolean observe(int partition, HeldReplica held, Status status) {
-        Long confirmedId = store.confirmed().get(partition);
+        Confirmation confirmed = store.confirmed().get(partition);
         long groupId = held.replica().identity().map(GroupIdentity::groupId).orElse(0L);
         // Rule 2: it serves only the group whose id the directory has stored.
-        boolean isConfirmed = confirmedId != null && confirmedId == groupId;
-        held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced));
+        boolean isConfirmed = confirmed != null && confirmed.getGroupId() == groupId;
+        held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced() && !stopped.contains(partition)));
         Holding.Builder holding =
                 held.describe(status).setFoundAtStart(store.foundAtStart().contains(partition));
         Duty duty = orders.duties().get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
                 && status.membership().isVoter(PeerId.of(self));
-        held.setReadable(held.serves()
-                && isVoter
-                && (duty == null || duty.getWantedList().contains(self)));
+        held.setReadable(isVoter && (duty == null || duty.getWantedList().contains(self)));
         if (duty != null && held.isForeignTo(duty)) {
             foreign.add(partition);
         } else {

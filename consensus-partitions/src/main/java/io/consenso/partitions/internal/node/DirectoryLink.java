@@ -52,7 +52,7 @@ final class DirectoryLink {
     private final Agent agent;
     private final ListReader reader;
     private final Bootstrap bootstrap;
-    private final OtherDirectories others;
+    private final OtherHistories others;
 
     /** The nodes that have got a report in this interval. */
     private final Set<PeerId> tried = new HashSet<>();
@@ -93,7 +93,7 @@ final class DirectoryLink {
         this.reader = reader;
         self = channel.transport().self();
         bootstrap = new Bootstrap(settings, self, store, agent);
-        others = new OtherDirectories(store, replicas);
+        others = new OtherHistories(settings, self.value(), store, replicas, agent);
         sequence = host.random().nextLong();
         answered = sequence;
     }
@@ -103,8 +103,8 @@ final class DirectoryLink {
         return advice;
     }
 
-    /** Returns a line about wanted nodes that follow another directory. Any thread. */
-    Optional<String> ofOtherDirectories() {
+    /** Returns a line about wanted nodes with another history or directory. Any thread. */
+    Optional<String> ofOtherHistories() {
         return ofOthers;
     }
 
@@ -134,8 +134,8 @@ final class DirectoryLink {
 
     void tick() {
         tried.clear();
-        judgeOthers();
-        greet(others.nodes());
+        others.tick();
+        compareHistories();
         followLeadership();
         controller().ifPresent(controller -> {
             controller.tick();
@@ -152,10 +152,14 @@ final class DirectoryLink {
         leader.ifPresentOrElse(this::report, this::search);
     }
 
+    void compareHistories() {
+        judgeOthers();
+        greet(others.toGreet(host.nanoTime()));
+    }
+
     private void judgeOthers() {
-        others.retain(reader.get().members().keySet(), host.nanoTime() - settings.freshNanos());
-        ofOthers = others.advice(self.value());
-        agent.setReplaced(!others.successors().isEmpty());
+        others.judge(reader.get().members().keySet());
+        ofOthers = others.advice(host.nanoTime());
     }
 
     private void followLeadership() {
@@ -231,7 +235,7 @@ final class DirectoryLink {
     private Hello.Builder hello() {
         Hello.Builder hello = bootstrap.describe(Hello.newBuilder().setState(state()));
         knownLeader().map(channel::entry).ifPresent(hello::setLeader);
-        return hello;
+        return others.describe(hello);
     }
 
     private void greet(Collection<String> nodes) {
@@ -246,7 +250,9 @@ final class DirectoryLink {
 
     void onHello(PeerId from, Hello hello) {
         bootstrap.onHello(from.value(), hello);
-        others.onHello(from.value(), hello, host.nanoTime());
+        if (others.onHello(from.value(), hello, host.nanoTime())) {
+            judgeOthers();
+        }
         if (hello.getKnowsDirectory()
                 && !reader.get().members().containsKey(from.value())
                 && unwanted.size() < UNWANTED_MAX) {
@@ -254,13 +260,9 @@ final class DirectoryLink {
                     channel.connect(Channel.entry(from.value(), hello.getState().getAddress())));
         }
         if (!hello.getAnswer()) {
-            Hello.Builder answer = hello().setAnswer(true)
-                    .setAskedAtNanos(hello.getAskedAtNanos())
-                    .addAllRestored(others.restoredFor(
-                            from.value(), agent.orders().duties().values()));
+            Hello.Builder answer = hello().setAnswer(true).setAskedAtNanos(hello.getAskedAtNanos());
             channel.send(from, Packet.newBuilder().setHello(answer));
         }
-        judgeOthers();
         if (!hello.getLeader().getId().equals(from.value())) {
             leader = leader.filter(known -> !known.equals(from));
         }

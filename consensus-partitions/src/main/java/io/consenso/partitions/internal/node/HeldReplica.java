@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -31,6 +32,7 @@ final class HeldReplica {
 
     private final int partition;
     private final boolean mayFound;
+    private final BooleanSupplier isSuspended;
     private final ReplicatedState machine;
     private final Autopilot autopilot;
     private final MoveWatch move;
@@ -48,14 +50,16 @@ final class HeldReplica {
             Replica.Builder replica,
             Settings settings,
             boolean mayFound,
+            BooleanSupplier isSuspended,
             Consumer<Predicate<PeerId>> restriction,
             Predicate<PeerId> isAllowed)
             throws IOException {
         this.partition = partition;
         this.machine = machine;
         this.mayFound = mayFound;
+        this.isSuspended = isSuspended;
         move = new MoveWatch(settings);
-        restriction.accept(client -> serves && isAllowed.test(client));
+        restriction.accept(client -> serves() && isAllowed.test(client));
         autopilot = Autopilot.start(
                 replica.stateMachine(machine), wanted, settings.autopilots().withMayFound(mayFound));
     }
@@ -91,7 +95,11 @@ final class HeldReplica {
     }
 
     boolean serves() {
-        return serves;
+        return serves && !isSuspended();
+    }
+
+    boolean isSuspended() {
+        return isSuspended.getAsBoolean();
     }
 
     void setServes(boolean isConfirmed) {
@@ -99,7 +107,7 @@ final class HeldReplica {
     }
 
     boolean isReadable() {
-        return isReadable;
+        return isReadable && serves();
     }
 
     void setReadable(boolean isVoterToStay) {
@@ -161,7 +169,8 @@ final class HeldReplica {
         Holding.Builder holding = Holding.newBuilder()
                 .setPartition(partition)
                 .setStage(Holding.Stage.valueOf(phase.name()))
-                .setReady(replica().healthWithoutAdvice().isReady())
+                .setReady(replica().healthWithoutAdvice().isReady() && !isSuspended())
+                // Rule 2 needs to know which group has served, also while the copy waits after a start.
                 .setServes(serves)
                 .setLeads(status.role() == Role.LEADER && status.fault().isEmpty())
                 .setHalted(status.fault().isPresent())

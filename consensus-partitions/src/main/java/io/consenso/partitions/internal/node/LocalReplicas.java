@@ -15,6 +15,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -41,6 +42,8 @@ final class LocalReplicas {
     /** The nodes of this set. Without {@code servesClients}, they are the only clients. */
     private final Set<PeerId> nodes = ConcurrentHashMap.newKeySet();
 
+    private volatile Set<Integer> suspended = Set.of();
+
     LocalReplicas(Settings settings, CheckedFactory factory, Node node, NodeAccess access) {
         this.settings = settings;
         this.factory = factory;
@@ -51,6 +54,18 @@ final class LocalReplicas {
 
     void addNode(PeerId peer) {
         nodes.add(peer);
+    }
+
+    /** Sets the partitions that must not serve; the directory means all. Returns whether they have changed. Any one thread. */
+    boolean suspend(Collection<Integer> partitions) {
+        Set<Integer> before = suspended;
+        suspended = Set.copyOf(partitions);
+        return !before.equals(suspended);
+    }
+
+    private boolean isSuspended(int partition) {
+        Set<Integer> now = suspended;
+        return partition != Names.DIRECTORY && (now.contains(partition) || now.contains(Names.DIRECTORY));
     }
 
     NavigableMap<Integer, HeldReplica> all() {
@@ -84,6 +99,7 @@ final class LocalReplicas {
                     replica,
                     settings,
                     mayFound,
+                    () -> isSuspended(partition),
                     test -> access.restrictClients(group, test),
                     client -> settings.replicas().servesClients() || nodes.contains(client));
             running.put(partition, held);

@@ -9,6 +9,7 @@ import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Confirmation;
+import io.consenso.partitions.proto.Conflict;
 import io.consenso.partitions.proto.Identity;
 import io.consenso.partitions.proto.Layout;
 import io.consenso.partitions.proto.NodeEntry;
@@ -30,7 +31,7 @@ final class LocalStore {
     private final NodeAccess access;
     private final SortedSet<Integer> found = new TreeSet<>();
     private volatile NodeRecord record;
-    private volatile Map<Integer, Long> confirmed;
+    private volatile Map<Integer, Confirmation> confirmed;
 
     /** Changes nothing. Throws {@link IllegalArgumentException} if the data has another layout. */
     LocalStore(Settings settings, NodeAccess access, PeerId self) throws IOException {
@@ -71,9 +72,9 @@ final class LocalStore {
         }
     }
 
-    private static Map<Integer, Long> confirmedIn(NodeRecord record) {
-        Map<Integer, Long> ids = new TreeMap<>();
-        record.getConfirmedList().forEach(each -> ids.put(each.getPartition(), each.getGroupId()));
+    private static Map<Integer, Confirmation> confirmedIn(NodeRecord record) {
+        Map<Integer, Confirmation> ids = new TreeMap<>();
+        record.getConfirmedList().forEach(each -> ids.put(each.getPartition(), each));
         return Collections.unmodifiableMap(ids);
     }
 
@@ -95,12 +96,16 @@ final class LocalStore {
         save(record.toBuilder().clearHeld().addAllHeld(partitions.toList()).build());
     }
 
+    void keep(List<Conflict> conflicts) throws IOException {
+        save(record.toBuilder().clearConflicts().addAllConflicts(conflicts).build());
+    }
+
     NodeRecord record() {
         return record;
     }
 
-    /** Returns the id of the group that may serve, by partition. */
-    Map<Integer, Long> confirmed() {
+    /** Returns the group that may serve, by partition. */
+    Map<Integer, Confirmation> confirmed() {
         return confirmed;
     }
 
@@ -119,7 +124,7 @@ final class LocalStore {
         }
     }
 
-    void follow(Identity directory, boolean isFounded, boolean isFilled, Map<Integer, Long> groupIds)
+    void follow(Identity directory, boolean isFounded, boolean isFilled, Map<Integer, Confirmation> groups)
             throws IOException {
         NodeRecord.Builder next = record.toBuilder()
                 .clearPromised()
@@ -136,9 +141,7 @@ final class LocalStore {
         if (isFilled) {
             next.clearLost();
         }
-        groupIds.forEach((partition, id) -> next.addConfirmed(
-                Confirmation.newBuilder().setPartition(partition).setGroupId(id)));
-        save(next.build());
+        save(next.addAllConfirmed(groups.values()).build());
     }
 
     private void save(NodeRecord next) throws IOException {

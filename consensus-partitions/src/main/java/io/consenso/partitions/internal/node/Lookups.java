@@ -40,7 +40,7 @@ record Lookups(
         answer.setPartition(partition);
         replicas.find(partition).ifPresent(held -> {
             Status status = held.replica().status();
-            answer.setHolding(held.describe(status)).setCommitIndex(status.commitIndex());
+            answer.setHolding(held.describe(status).setServes(held.serves())).setCommitIndex(status.commitIndex());
             if (held.serves()) {
                 status.membership().voters().forEach(voter -> answer.addHolders(channel.entry(voter)));
             }

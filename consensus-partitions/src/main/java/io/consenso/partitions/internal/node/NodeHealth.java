@@ -30,7 +30,7 @@ record NodeHealth(
     Optional<String> advice() {
         return Stream.of(
                         factory.problem().or(agent::problem).map(problem -> self + ": " + problem),
-                        link.ofOtherDirectories(),
+                        link.ofOtherHistories(),
                         link.advice().filter(any -> !agent.isReplaced()),
                         ofBackup(),
                         mayNotFound())
@@ -75,6 +75,8 @@ record NodeHealth(
             Duty duty = duties.get(partition);
             if (duty == null ? held.phase() == Standing.Phase.MEMBER : isNeeded(duty) || awaitsSuccessor(duty, held)) {
                 health.problem()
+                        .or(() -> Optional.of("a wanted node may have a later history")
+                                .filter(any -> held.isSuspended()))
                         .or(() -> held.serves() ? Optional.empty() : Optional.of("the directory has not confirmed it"))
                         .ifPresent(problem -> problems.put(partition, problem));
             }
@@ -115,7 +117,7 @@ record NodeHealth(
 
     private Optional<String> problem(SortedMap<Integer, String> problems) {
         if (agent.isReplaced()) {
-            return Optional.of("its data is outdated");
+            return Optional.of("its data may be outdated");
         } else if (link.refusal().isPresent()) {
             return Optional.of("the directory refuses this node");
         } else if (!store.record().getFounded()) {

@@ -5,6 +5,8 @@ package io.consenso.partitions.internal.node;
 import io.consenso.ForeignText;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.proto.Assignment;
+import io.consenso.partitions.proto.Confirmation;
+import io.consenso.partitions.proto.Conflict;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.Identity;
 import io.consenso.partitions.proto.NodeEntry;
@@ -25,6 +27,7 @@ final class Orders {
     private final Inventory inventory;
     private volatile Given given = new Given(Optional.empty(), Assignment.getDefaultInstance());
     private volatile List<NodeEntry> promised = List.of();
+    private volatile List<Conflict> conflicts;
     private volatile Map<Integer, Duty> duties = Map.of();
     private volatile Optional<String> failure = Optional.empty();
     private volatile Optional<String> missingCopy;
@@ -43,6 +46,7 @@ final class Orders {
         this.store = store;
         this.replicas = replicas;
         this.inventory = inventory;
+        conflicts = store.record().getConflictsList();
         missingCopy = store.loss().map(loss -> loss + ", and waits until the directory has checked its copies");
     }
 
@@ -52,6 +56,10 @@ final class Orders {
 
     void promise(List<NodeEntry> founders) {
         promised = founders;
+    }
+
+    void keep(List<Conflict> now) {
+        conflicts = now;
     }
 
     Assignment assignment() {
@@ -86,6 +94,7 @@ final class Orders {
         Given orders = given;
         try {
             store.promise(promised);
+            store.keep(conflicts);
             store.hold(inventory.members());
             List<Integer> concerned = orders == followed ? List.of() : follow(orders);
             followed = orders;
@@ -104,7 +113,7 @@ final class Orders {
         Map<String, String> named = new HashMap<>();
         assignment.getNodesList().forEach(node -> named.put(node.getId(), node.getAddress()));
         NodeRecord record = store.record();
-        Map<Integer, Long> confirmed = store.confirmed();
+        Map<Integer, Confirmation> confirmed = store.confirmed();
         boolean isVerdict = !hasAllCopies && assignment.getFounded() && assignment.getRun() == inventory.run();
         boolean isFilled = isVerdict && assignment.getMissingCopy().isEmpty();
         if (orders.directory().isPresent()) {
@@ -130,8 +139,8 @@ final class Orders {
     }
 
     /** Rule 2: only the directory names the group that may serve, and only after the founding. */
-    private Map<Integer, Long> confirmations(Assignment assignment) {
-        Map<Integer, Long> ids = new TreeMap<>(store.confirmed());
+    private Map<Integer, Confirmation> confirmations(Assignment assignment) {
+        Map<Integer, Confirmation> ids = new TreeMap<>(store.confirmed());
         ids.keySet().retainAll(inventory.partitions());
         for (Duty duty : assignment.getDutiesList()) {
             int partition = duty.getPartition();
@@ -142,7 +151,10 @@ final class Orders {
                     && replicas.find(partition)
                             .filter(held -> held.isForeignTo(duty))
                             .isEmpty()) {
-                ids.put(partition, id);
+                Confirmation.Builder group =
+                        Confirmation.newBuilder().setPartition(partition).setGroupId(id);
+                group.addAllKnown(duty.getFormerList()).addKnown(duty.getIdentity());
+                ids.put(partition, group.build());
             } else if (replicas.find(partition)
                     .filter(held -> held.isReplacedIn(duty))
                     .isPresent()) {

@@ -107,6 +107,10 @@ public final class PartitionNode {
             started.end();
             throw t;
         }
+        // The copies wait for this, and the first tick may come before the list.
+        var unused = started.reader
+                .readNow()
+                .thenRun(() -> started.channel.lane().defer(() -> Lanes.runLogged(started.link::compareHistories)));
         started.reader.start();
         Lanes.repeat(started.channel.lane(), settings.intervalNanos(), started::tick);
         return started;
