@@ -133,9 +133,9 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
     /**
      * Returns whether this node is live and ready. It is ready if the partitions are founded, and so are all its copies, except
      * those that only move to or from it. A node with a new disk also waits until the directory has found that each copy it
-     * may have lost is replaced. So does another node that starts without one of its copies, or for which the directory names
-     * a missing one, but only until the directory has been silent for 30 intervals. A node is not live if a replica has
-     * halted. Its calls count as in {@link Client#health}.
+     * may have lost is replaced, and each copy of an unwanted node that is gone. So does another node that starts without one
+     * of its copies, or for which the directory names a missing one, but only until the directory has been silent for 30
+     * intervals. A node is not live if a replica has halted. Its calls count as in {@link Client#health}.
      */
     public Health health() {
         return running.health();

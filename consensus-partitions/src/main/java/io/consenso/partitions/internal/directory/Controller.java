@@ -75,7 +75,13 @@ public final class Controller {
 
     /** While these stay the same, there is nothing to decide. */
     private record Inputs(
-            long table, long reports, Set<String> answering, Set<String> overdue, WantedList list, boolean isPatient) {}
+            long table,
+            long reports,
+            Set<String> answering,
+            Set<String> survivors,
+            Set<String> overdue,
+            WantedList list,
+            boolean isPatient) {}
 
     public Controller(
             Settings settings, Replica replica, DirectoryMachine machine, Host.Lane lane, Supplier<WantedList> lists) {
@@ -149,13 +155,22 @@ public final class Controller {
                 table.version(),
                 reports.revision(),
                 fresh.keySet(),
+                reports.survivors(),
                 overdue(list, nowNanos),
                 list,
                 nowNanos - listSinceNanos < settings.patienceNanos());
         if (!inputs.equals(decidedOn) && (isComplete || overview.isPresent())) {
             decidedOn = inputs;
             decide(new Round(
-                    self, settings, identity(), table, list, new Survey(fresh), inputs.overdue(), inputs.isPatient()));
+                    self,
+                    settings,
+                    identity(),
+                    table,
+                    list,
+                    new Survey(fresh),
+                    inputs.survivors(),
+                    inputs.overdue(),
+                    inputs.isPatient()));
         }
     }
 

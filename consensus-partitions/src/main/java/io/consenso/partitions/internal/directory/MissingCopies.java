@@ -37,6 +37,9 @@ final class MissingCopies {
     private final List<String> arrived;
     private final int agreedCopies;
 
+    /** Without them nothing moves, and a rollout may start the next node only when this one is ready. */
+    private final boolean hasEnoughNodes;
+
     /** Returns why nodes must wait, by node. Examines no row if all of them have had their answer. */
     static Map<String, String> reasons(Round round, Optional<Plan> plan) {
         Set<String> waiting = Set.copyOf(round.survey().nodesWhere(state -> !state.getHasAllCopies()));
@@ -72,6 +75,10 @@ final class MissingCopies {
         agreedCopies = survey.nodes().values().stream()
                 .mapToInt(node -> node.state().getCopies())
                 .reduce(round.settings().copies(), Math::min);
+        hasEnoughNodes = arrived.stream()
+                        .filter(round.list().members().keySet()::contains)
+                        .count()
+                >= agreedCopies;
     }
 
     private Map<String, String> reasons(Set<String> waiting) {
@@ -112,6 +119,10 @@ final class MissingCopies {
         if (row.getDoubt() != 0) {
             nodes.addAll(emptied);
         }
+        row.getHoldersList().stream()
+                .filter(holder -> !survey.answers(holder) || !round.survivors().contains(holder))
+                .forEach(gone ->
+                        newDisks.stream().filter(node -> mayReplace(node, gone)).forEach(nodes::add));
         if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
             plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
@@ -119,6 +130,14 @@ final class MissingCopies {
                     .ifPresent(nodes::addAll);
         }
         return nodes;
+    }
+
+    /** A new id may have the place of a holder that is gone. The list of this leader may not show that yet. */
+    private boolean mayReplace(String node, String holder) {
+        Reports.Said said = survey.nodes().get(node);
+        boolean hasOtherList =
+                said != null && said.state().getList() != round.list().digest();
+        return hasEnoughNodes && (hasOtherList || !round.list().members().containsKey(holder));
     }
 
     /** Otherwise the number of copies is new, and the group cannot grow. */

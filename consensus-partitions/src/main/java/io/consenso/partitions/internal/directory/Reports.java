@@ -8,6 +8,8 @@ import io.consenso.partitions.proto.NodeState;
 import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.Report;
 import io.consenso.spi.Host;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -22,6 +24,9 @@ final class Reports {
     private final long beganNanos;
     private final SortedMap<String, Session> sessions = new TreeMap<>();
     private long revision;
+
+    /** The nodes that have reported since the last new disk has started. */
+    private final Set<String> survivors = new HashSet<>();
 
     /** What a node has said. */
     record Said(NodeState state, Holdings holdings) {}
@@ -53,6 +58,10 @@ final class Reports {
         if (isInOrder && holdings != null) {
             Said now = new Said(report.getState(), holdings);
             revision += now.equals(before) ? 0 : 1;
+            if (!now.state().getFilled() && (before == null || before.holdings().getRun() != holdings.getRun())) {
+                survivors.clear();
+            }
+            survivors.add(node);
             session.said = now;
             session.holdingsVersion = report.getHoldingsVersion();
             session.heardAtNanos = nowNanos;
@@ -66,6 +75,10 @@ final class Reports {
     /** Returns a number that changes with the content of any report. */
     long revision() {
         return revision;
+    }
+
+    Set<String> survivors() {
+        return Set.copyOf(survivors);
     }
 
     private boolean isFresh(Session session, long nowNanos) {

@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * All that the leader of the directory knows when it decides.
  *
  * @param identity that of the directory
+ * @param survivors the nodes that have reported since the last new disk has started
  * @param overdue the nodes that have been silent for longer than the operator allows
  * @param isPatient whether the leader or the list is so new that more nodes may soon report
  */
@@ -31,6 +32,7 @@ record Round(
         Table table,
         WantedList list,
         Survey survey,
+        Set<String> survivors,
         Set<String> overdue,
         boolean isPatient) {
 

@@ -69,6 +69,18 @@ class RefillTest extends PartitionedTest {
     }
 
     @Test
+    void eachNodeReturnsUnderANewId() {
+        foundThreeZones();
+        for (int old : List.of(1, 2, 3)) {
+            cluster.wipe(old);
+            cluster.want(old + 1, old + 2, old + 3);
+            cluster.boot(old + 3);
+            cluster.runUntil(() -> cluster.isReady(old + 3));
+        }
+        addToAll(cluster.member(4), 2);
+    }
+
+    @Test
     void theNodesDisagree() {
         foundThreeZones();
         cluster.settings = cluster.settings.andThen((number, builder) -> builder.copies(2));
