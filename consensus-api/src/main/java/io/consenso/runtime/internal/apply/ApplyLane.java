@@ -423,9 +423,10 @@ public final class ApplyLane {
             return;
         }
         try {
+            long before = position.index();
             List<Entry> entries;
             try {
-                entries = tail.entries(position.index() + 1, committed + 1, SLICE_BYTES);
+                entries = tail.entries(before + 1, committed + 1, SLICE_BYTES);
             } catch (UncheckedIOException e) {
                 events.unreadable(e);
                 return;
@@ -450,7 +451,7 @@ public final class ApplyLane {
             executeIfDue();
             capture.captureIfDue();
             replyExpiry.arm();
-            if (features.migrations().isWatched()) {
+            if (features.migrations().isWatched() || hasEndedInheritedLog(before)) {
                 events.wake();
             }
         } catch (Throwable t) {
@@ -460,6 +461,12 @@ public final class ApplyLane {
         if (position.index() < committed) {
             schedule();
         }
+    }
+
+    /** A new leader waits for this before it raises the version. No other input may come if the group is idle. */
+    private boolean hasEndedInheritedLog(long indexBefore) {
+        long end = features.outcomes().seals().inheritedTo();
+        return indexBefore < end && end <= position.index();
     }
 
     private void apply(Entry entry) throws Exception {

@@ -52,7 +52,7 @@ public final class Seals {
     /** The last entry in which the digest has begun anew. */
     private long begunAt;
 
-    private long inheritedTo;
+    private volatile long inheritedTo;
 
     /** The last entry that a warning has named as replayed without a seal. */
     private long warnedTo;
@@ -208,7 +208,7 @@ public final class Seals {
         unsealedBytes += bytes;
     }
 
-    /** Returns the end of the log when the leader changed. Entries up to there are of earlier leaders. Loop lane. */
+    /** Returns the end of the log when the leader changed. Entries up to there are of earlier leaders. */
     public long inheritedTo() {
         return inheritedTo;
     }
