@@ -15,6 +15,7 @@ public final class LoopLane {
 
     private final ReplicaHost.HaltingLane lane;
     private final Inbox inbox;
+    private final LoopTimer timer;
     private final Runnable running;
     private final Runnable passEnded = this::onPassEnded;
     private volatile int scheduled;
@@ -25,7 +26,6 @@ public final class LoopLane {
 
     private Runnable step = () -> {};
     private volatile boolean stopped;
-    private long timerAtNanos = Long.MAX_VALUE;
 
     /** Why the loop must run. */
     public enum Reason {
@@ -56,6 +56,7 @@ public final class LoopLane {
         lane = context.host().lightLane(context.name() + "-loop");
         running = lane.repeated(this::run);
         inbox = new Inbox(context.node().budget());
+        timer = new LoopTimer(context.node().host()::nanoTime, lane, () -> wake(Reason.ROUTINE, Place.HERE));
     }
 
     /** Sets what each run does. Call it before the first {@link #wake}. */
@@ -127,18 +128,9 @@ public final class LoopLane {
         return true;
     }
 
-    /** Runs the loop at this time at the latest. Loop lane. */
+    /** Runs the loop at this time at the latest, unless another run sets a new one. Loop lane. */
     void setTimer(long atNanos, long nowNanos) {
-        if (atNanos < timerAtNanos) {
-            timerAtNanos = atNanos;
-            lane.after(Math.max(0, atNanos - nowNanos), () -> {
-                // Otherwise an earlier timer has replaced this one, and its run has set the next timer.
-                if (atNanos == timerAtNanos) {
-                    timerAtNanos = Long.MAX_VALUE;
-                    wake(Reason.ROUTINE, Place.HERE);
-                }
-            });
-        }
+        timer.set(atNanos, nowNanos);
     }
 
     private void run() {

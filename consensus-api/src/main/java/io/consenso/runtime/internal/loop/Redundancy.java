@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * so none passes while the group sleeps. Only full runs of the loop count. Loop lane only, unless a method says
  * otherwise.
  *
- * <p>A silent voter counts for up to four election timeouts plus two seconds. In a sleeping group, it counts until its
- * connection ends.
+ * <p>A silent voter counts for up to four election timeouts plus two seconds, and longer while many groups are awake. In a
+ * sleeping group, it counts until its connection ends.
  */
 final class Redundancy {
     /** The sender knows no leader, has not caught up after a start or a snapshot, is in a dispute, or its disk hangs. */

@@ -397,7 +397,7 @@ public final class ReplicaLoop<M> {
         wakeAt = Math.min(wakeAt, lag.follow(progress, tail.lastIndex(), now));
         if (isFull) {
             operations.settle(now);
-            shortPath.end(duties.allowShortPath(progress), now);
+            shortPath.end(duties.allowShortPath(progress), pacing.slowdown(), now);
         }
         shortPath.leaveUnless(!pacing.isAsleep());
         wakeAt = Math.min(wakeAt, executor.wakeAt());

@@ -25,6 +25,9 @@ final class ShortPath {
     /** One full run in this time bounds the delay if a part has not reported its work. */
     private static final long STEADY_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
+    /** That time grows with the other timers if many groups are awake, or most of their runs would be full ones. */
+    private static final int SLOWDOWN_MAX = 3;
+
     private final PeerStorages peers;
     private boolean isSteady;
     private long steadyUntilNanos;
@@ -81,11 +84,15 @@ final class ShortPath {
         return isSame;
     }
 
-    /** Call it at the end of a full run. */
-    void end(boolean areDutiesIdle, long nowNanos) {
+    /**
+     * Call it at the end of a full run.
+     *
+     * @param slowdown how often the speed of the replica's timers is halved
+     */
+    void end(boolean areDutiesIdle, int slowdown, long nowNanos) {
         leaveUnless(areDutiesIdle);
         isSteady = areDutiesIdle;
-        steadyUntilNanos = nowNanos + STEADY_NANOS_MAX;
+        steadyUntilNanos = nowNanos + (STEADY_NANOS_MAX << Math.min(slowdown, SLOWDOWN_MAX));
     }
 
     void leaveUnless(boolean condition) {
