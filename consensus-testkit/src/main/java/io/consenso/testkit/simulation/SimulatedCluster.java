@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -369,9 +368,16 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     /** Returns the leader with the highest epoch. */
     public Optional<PeerId> leader() {
-        return peers().stream()
-                .filter(peer -> replica(peer).isPresent() && status(peer).role() == Role.LEADER)
-                .max(Comparator.comparingLong(peer -> status(peer).epoch()));
+        PeerId leader = null;
+        long epoch = Long.MIN_VALUE;
+        for (PeerId peer : peers()) {
+            Status status = replica(peer).map(Replica::status).orElse(null);
+            if (status != null && status.role() == Role.LEADER && status.epoch() > epoch) {
+                leader = peer;
+                epoch = status.epoch();
+            }
+        }
+        return Optional.ofNullable(leader);
     }
 
     /** Waits until a majority follows a leader, and returns it. Throws {@link AssertionError} at the limit. */

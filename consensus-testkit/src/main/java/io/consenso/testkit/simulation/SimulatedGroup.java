@@ -108,9 +108,10 @@ public sealed class SimulatedGroup<T> permits SimulatedCluster {
     /** Returns a member's process; empty if it is down or refused to start. */
     public final Optional<T> process(PeerId peer) {
         SimulatedNode node = node(peer);
-        return Optional.ofNullable(running.get(peer))
-                .filter(last -> node.isUp() && last.incarnation == node.incarnations())
-                .map(Running::process);
+        Running<T> last = running.get(peer);
+        return last != null && node.isUp() && last.incarnation == node.incarnations()
+                ? Optional.ofNullable(last.process())
+                : Optional.empty();
     }
 
     /** Calls into a member's process. The future fails with {@link ProcessCrashed} if the process dies or is down. */

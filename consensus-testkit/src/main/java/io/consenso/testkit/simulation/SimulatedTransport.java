@@ -58,7 +58,8 @@ final class SimulatedTransport implements Transport {
 
     @Override
     public Optional<String> addressOf(PeerId peer) {
-        return peers().contains(peer) ? Optional.of(peer.value()) : Optional.empty();
+        boolean isKnown = process.simulation.find(peer) != null || added.contains(peer);
+        return isKnown ? Optional.of(peer.value()) : Optional.empty();
     }
 
     @Override

@@ -218,17 +218,21 @@ public final class Consumers {
     /** Returns which consumers make no progress, and why. */
     public Optional<String> advice() {
         Map<String, ConsumerRunner> own = runners;
-        Stream<String> orphans = (leadership() == 0 ? Stream.<String>empty() : positions.names().stream())
-                .filter(name -> !own.containsKey(name) && positions.lag(name) > 0)
-                .map(name -> name + " has waiting events, but the leader does not run it; call consume on every "
-                        + "member, or run consenso remove-consumer " + name);
-        Stream<String> waiting = Stream.concat(
-                own.entrySet().stream().flatMap(each -> problem(each.getKey(), each.getValue()).stream()), orphans);
-        return Stream.concat(
-                        waiting.limit(SHOWN_MAX),
-                        feed.flatMap(kept -> kept.backlog().advice()).stream())
-                .map(text -> "the consumer " + text)
-                .reduce((left, right) -> left + "; " + right);
+        List<String> texts = new ArrayList<>();
+        own.forEach((name, runner) -> problem(name, runner).ifPresent(texts::add));
+        if (leadership() != 0) {
+            for (String name : positions.names()) {
+                if (texts.size() < SHOWN_MAX && !own.containsKey(name) && positions.lag(name) > 0) {
+                    texts.add(name + " has waiting events, but the leader does not run it; call consume on every "
+                            + "member, or run consenso remove-consumer " + name);
+                }
+            }
+        }
+        List<String> shown = texts.subList(0, Math.min(texts.size(), SHOWN_MAX));
+        feed.flatMap(kept -> kept.backlog().advice()).ifPresent(shown::add);
+        return shown.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the consumer " + String.join("; the consumer ", shown));
     }
 
     private Optional<String> problem(String name, ConsumerRunner runner) {

@@ -39,10 +39,9 @@ public final class PeerStorages {
 
     /** Returns the storage that counts for this member of any membership, or {@link FoundingRecord#NONE}. */
     private long countedAs(PeerId name, Member member) {
-        boolean isFounder = stored.founders()
-                .map(founders -> founders.members().get(name))
-                .filter(founder -> founder.number() == member.number())
-                .isPresent();
+        Optional<Membership> founders = stored.founders();
+        Member founder = founders.isEmpty() ? null : founders.get().members().get(name);
+        boolean isFounder = founder != null && founder.number() == member.number();
         long inLog = member.storageId();
         FoundingRecord record = stored.record();
         return isFounder && (inLog == NONE || record.lostOf(name).contains(inLog)) ? record.idOf(name) : inLog;

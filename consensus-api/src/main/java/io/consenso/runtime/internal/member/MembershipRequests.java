@@ -350,13 +350,13 @@ public final class MembershipRequests implements Duty {
     /** Completes the requests that the last poll has decided. */
     public synchronized void follow(Progress progress, long nowNanos) {
         Membership members = progress.membership();
-        if (!followed.equals(Optional.of(members))) {
-            if (followed.filter(before -> StorageIds.areOnlyAdded(before, members))
-                    .isEmpty()) {
-                sameSince = members.index();
-            }
-            followed = Optional.of(members);
+        if (!followed.equals(Optional.of(members))
+                && followed.filter(before -> StorageIds.areOnlyAdded(before, members))
+                        .isEmpty()) {
+            sameSince = members.index();
         }
+        // Also if they are equal: the same object is compared at once.
+        followed = Optional.of(members);
         requests.removeIf(request -> isDecided(request, progress, nowNanos));
     }
 

@@ -8,7 +8,6 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Storage;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Tells what keeps a replica from serving. Never waits for the disk or the state machine. Thread-safe. */
 record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optional<String>> advice) {
@@ -45,7 +44,10 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private static Optional<String> joined(Optional<String> first, Optional<String> second) {
-        return Stream.concat(first.stream(), second.stream()).reduce((left, right) -> left + "; " + right);
+        if (first.isEmpty() || second.isEmpty()) {
+            return first.isEmpty() ? second : first;
+        }
+        return Optional.of(first.get() + "; " + second.get());
     }
 
     private static String describe(Throwable fault) {
