@@ -62,6 +62,8 @@ class DirectorySnapshotTest extends DirectoryTest {
         compact(only);
 
         assertThat(synced).containsOnly(Path.of("tail"), Path.of("files"));
+        // Old files are deleted in a later task.
+        run(10);
         assertThat(stored(only)).hasSize(3);
     }
 
