@@ -215,31 +215,38 @@ final class CommandTables implements Tables, Indexes.Rows {
         }
         requireRoom(Row.size(range.lower, range.upper));
         // The digest keeps its rows in the heap until the command ends, so it gets one for all keys.
-        var checksum = new CRC32C();
-        while (true) {
-            part.rows().forEach(row -> checksum.update(row.key));
-            deleteUncounted(index, part.rows());
-            KeyRange rest = part.rest();
-            if (rest == null || rest.isEmpty()) {
-                break;
+        long checksum = 0;
+        try {
+            while (true) {
+                checksum += deleteUncounted(index, part.rows());
+                KeyRange rest = part.rest();
+                if (rest == null || rest.isEmpty()) {
+                    break;
+                }
+                // The next part may throw, and the application may catch that and go on.
+                batch.deleteSaved(index.family(), range.before(rest));
+                part = firstPart(index, rest, 0);
             }
-            // The next part may throw, and the application may catch that and go on.
-            batch.deleteSaved(index.family(), range.before(rest));
-            part = firstPart(index, rest, 0);
+            erase(index.family(), range);
+        } finally {
+            digestRow("keys of " + index.family(), Bytes.ofLong(checksum).toArray(), null);
         }
-        erase(index.family(), range);
-        digestRow("keys of " + index.family(), Bytes.ofLong(checksum.getValue()).toArray(), null);
     }
 
-    /** Deletes rows with their entries. The caller deletes the saved entries of this index, as a range. */
-    private void deleteUncounted(TableIndex<?, ?, ?> index, List<Row> rows) {
+    /**
+     * Deletes rows with their entries. The caller deletes the saved entries of this index, as a range. Returns a checksum
+     * of the keys. It ignores their order, because another build may declare the indexes in another one.
+     */
+    private long deleteUncounted(TableIndex<?, ?, ?> index, List<Row> rows) {
         String table = index.table().name();
         Map<String, List<byte[]>> early = new TreeMap<>();
+        long checksum = 0;
         for (Row row : rows) {
             boolean isInHeap = batch.unsaved(table).containsKey(row.key);
             List<Indexes.Change> changes = new ArrayList<>(indexes.changes(batch, table, row.key, row.value, null));
             changes.add(new Indexes.Change(table, new Row(row.key, null)));
             for (Indexes.Change change : changes) {
+                checksum += change.isNote() ? 0 : checksumOf(change.entry().key);
                 if (isInHeap) {
                     batch.putUncounted(change.family(), change.entry().key, null);
                     if (!change.isNote()) {
@@ -252,6 +259,15 @@ final class CommandTables implements Tables, Indexes.Rows {
             }
         }
         early.forEach(batch::deleteEarly);
+        return checksum;
+    }
+
+    private static long checksumOf(byte[] key) {
+        var checksum = new CRC32C();
+        checksum.update(key);
+        // A CRC is linear, so different blocks of consecutive keys would have the same sum.
+        long mixed = checksum.getValue() * 0x9E3779B97F4A7C15L;
+        return mixed ^ (mixed >>> 32);
     }
 
     private void erase(String family, KeyRange keys) {

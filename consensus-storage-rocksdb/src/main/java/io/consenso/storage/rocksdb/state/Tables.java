@@ -28,9 +28,9 @@ public interface Tables extends TableReader {
      * depend on the rows. Their files are freed in the background. If a large part of a table with indexes goes, its entries
      * are hidden at once and removed while later commands run. The first scan that meets them has to pass them.
      *
-     * <p>A range of an index is deleted row by row, because its rows lie anywhere in the table. That needs little heap,
-     * but all other commands wait, and a replica is not ready once a command has run for 2 s. To keep commands short,
-     * delete the rows of {@code scan(range).limit(1000)} in each of several commands instead.
+     * <p>A range of an index is deleted row by row, so a caught exception may leave it partly deleted. This needs
+     * little heap, but other commands wait, and a replica is not ready once a command has run for 2 s. To keep commands
+     * short, delete the rows of {@code scan(range).limit(1000)} in each of several commands.
      */
     default <K, V> void deleteRange(Range<K, V> range) {
         scan(range).map(Map.Entry::getKey).toList().forEach(key -> delete(range.table(), key));

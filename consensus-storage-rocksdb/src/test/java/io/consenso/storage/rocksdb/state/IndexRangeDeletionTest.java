@@ -9,11 +9,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
+import io.consenso.Effects;
 import io.consenso.storage.rocksdb.internal.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.rows.KeyRange;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -38,6 +41,7 @@ class IndexRangeDeletionTest {
     private final TableIndex<Long, Long, Long> unique =
             ROWS.index("unique", long.class, this::checked).unique();
     private long faultyValue = -1;
+    private long shiftedValue = -1;
     private Builds builds;
     private ScriptedMachine machine;
 
@@ -45,7 +49,7 @@ class IndexRangeDeletionTest {
         if (value == faultyValue) {
             throw new IllegalStateException("a bug");
         }
-        return value;
+        return value == shiftedValue ? value + 1 : value;
     }
 
     private ScriptedMachine newMachine() {
@@ -169,6 +173,49 @@ class IndexRangeDeletionTest {
         machine.run(tables -> assertThatThrownBy(() -> tables.deleteRange(EVEN)).hasMessageContaining("a bug"));
         faultyValue = -1;
         assertKeysAlsoAfterRestart(key -> key > 2_000 || key % 2 == 1);
+    }
+
+    @Test
+    void theDigestShowsHowFarAFailedDeletionCame() throws IOException {
+        assertThat(digestOfFailureAt(3_000)).isEqualTo(digestOfFailureAt(3_000)).isNotEqualTo(digestOfFailureAt(4_500));
+    }
+
+    private List<Object> digestOfFailureAt(long value) throws IOException {
+        return digestOnCopy(tables -> {
+            faultyValue = value;
+            assertThatThrownBy(() -> tables.deleteRange(EVEN)).hasMessageContaining("a bug");
+            faultyValue = -1;
+        });
+    }
+
+    @Test
+    void theDigestShowsThatAReplicaDeletesTheEntryOfAnotherRow() throws IOException {
+        assertThat(digestOnCopy(tables -> tables.deleteRange(EVEN))).isNotEqualTo(digestOnCopy(tables -> {
+            shiftedValue = 3_000;
+            tables.deleteRange(EVEN);
+            assertThat(tables.get(unique, 3_001L)).isEmpty();
+        }));
+    }
+
+    @Test
+    void theDigestIgnoresTheOrderOfIndexes() throws IOException {
+        var reordered = Builds.machine(List.of(ROWS), List.of(unique, PARITY));
+        Consumer<Tables> command = tables -> tables.deleteRange(EVEN);
+        assertThat(digestOnCopy(reordered, command)).isEqualTo(digestOnCopy(command));
+    }
+
+    private List<Object> digestOnCopy(Consumer<Tables> command) throws IOException {
+        return digestOnCopy(newMachine(), command);
+    }
+
+    private List<Object> digestOnCopy(ScriptedMachine copy, Consumer<Tables> command) throws IOException {
+        List<Object> digested = new ArrayList<>();
+        copy.attach((Effects) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Effects.class},
+                (proxy, method, arguments) -> digested.add(Arrays.asList(arguments))));
+        builds.restart(machine, copy).run(command);
+        return digested;
     }
 
     @Test
