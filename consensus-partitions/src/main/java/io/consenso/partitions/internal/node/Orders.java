@@ -154,7 +154,7 @@ final class Orders {
                 Confirmation.Builder group =
                         Confirmation.newBuilder().setPartition(partition).setGroupId(id);
                 group.addAllKnown(duty.getFormerList()).addKnown(duty.getIdentity());
-                ids.put(partition, group.build());
+                ids.merge(partition, group.build(), Orders::moreComplete);
             } else if (replicas.find(partition)
                     .filter(held -> held.isReplacedIn(duty))
                     .isPresent()) {
@@ -163,5 +163,14 @@ final class Orders {
             }
         }
         return ids;
+    }
+
+    /** A restored directory may have forgotten what the confirmed history has replaced. */
+    private static Confirmation moreComplete(Confirmation stored, Confirmation given) {
+        List<Identity> known = stored.getKnownList();
+        return known.containsAll(given.getKnownList())
+                        && known.get(known.size() - 1).equals(given.getKnown(given.getKnownCount() - 1))
+                ? stored
+                : given;
     }
 }

@@ -13,6 +13,7 @@ import io.consenso.partitions.proto.Hello;
 import io.consenso.partitions.proto.History;
 import io.consenso.partitions.proto.Identity;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,7 @@ final class OtherHistories {
     /** Counts intervals, so that a pause of this process does not end the wait. */
     private long waitedNanos;
 
-    private record Seen(Identity directory, long atNanos) {}
+    private record Seen(Conflict shown, long atNanos) {}
 
     OtherHistories(Settings settings, String self, LocalStore store, LocalReplicas replicas, Agent agent) {
         this.settings = settings;
@@ -85,20 +86,29 @@ final class OtherHistories {
 
     /** Returns whether {@link #judge} has anything to decide. */
     boolean onHello(String from, Hello hello, long nowNanos) {
-        Identity directory = hello.getState().getDirectory();
-        seen.put(from, new Seen(directory, nowNanos));
+        Conflict shown = Conflict.newBuilder()
+                .setNode(from)
+                .setDirectory(hello.getState().getDirectory())
+                .addAllHistories(hello.getRestoredList())
+                .build();
+        seen.put(from, new Seen(shown, nowNanos));
         compared.add(from);
-        Conflict before = conflicts.get(from);
-        // A partition that has moved on is still in the other directory.
-        if (before == null || !isOther(directory) || !before.getDirectory().equals(directory)) {
-            Conflict.Builder shown = Conflict.newBuilder().setNode(from).setDirectory(directory);
-            conflicts.put(from, shown.addAllHistories(hello.getRestoredList()).build());
-        }
+        conflicts.merge(from, shown, this::updated);
         hello.getConflictsList().stream()
                 .filter(told -> !told.getNode().equals(self) && !seen.containsKey(told.getNode()))
                 .forEach(told -> conflicts.putIfAbsent(told.getNode(), told));
         dropEarlierHistories();
-        return !conflicts.isEmpty() || !stopped.isEmpty() || !waiting.isEmpty();
+        return shown.getHistoriesCount() > 0 || !conflicts.isEmpty() || !stopped.isEmpty() || !waiting.isEmpty();
+    }
+
+    /** A partition that has moved on is still in the other directory. */
+    private Conflict updated(Conflict before, Conflict shown) {
+        if (!isOther(shown.getDirectory()) || !before.getDirectory().equals(shown.getDirectory())) {
+            return shown;
+        }
+        Set<History> both = new LinkedHashSet<>(before.getHistoriesList());
+        both.addAll(shown.getHistoriesList());
+        return shown.toBuilder().clearHistories().addAllHistories(both).build();
     }
 
     void tick() {
@@ -112,9 +122,14 @@ final class OtherHistories {
         if (!wanted.isEmpty()) {
             Stream.of(conflicts.keySet(), seen.keySet(), compared).forEach(nodes -> nodes.retainAll(wanted));
         }
+        seen.forEach((node, last) -> conflicts.merge(node, last.shown(), this::updated));
+        // A copy can arrive at any time, and must then wait for the next comparison.
+        Set<Integer> uncompared = new HashSet<>(conflicted().toList());
+        uncompared.removeIf(partition ->
+                store.confirmed().containsKey(partition) && historyOf(partition).isPresent());
         dropEarlierHistories();
         Set<Integer> now = new HashSet<>(conflicted().toList());
-        if (conflicts.values().stream().map(Conflict::getDirectory).anyMatch(this::isOther)) {
+        if (conflicts.values().stream().map(Conflict::getDirectory).anyMatch(this::mayReplaceOwn)) {
             now.add(Names.DIRECTORY);
         }
         if (!now.containsAll(stopped)) {
@@ -130,13 +145,21 @@ final class OtherHistories {
             waiting.clear();
         }
         stopped = now;
-        agent.suspend(List.copyOf(conflicts.values()), stopped, waiting);
+        uncompared.addAll(waiting);
+        agent.suspend(List.copyOf(conflicts.values()), stopped, uncompared);
     }
 
     private boolean isOther(Identity directory) {
         return !directory.equals(Identity.getDefaultInstance())
                 && store.record().hasDirectory()
                 && Identities.differ(directory, store.record().getDirectory());
+    }
+
+    /** A former directory must not stop the present one, or its nodes could never follow. */
+    private boolean mayReplaceOwn(Identity directory) {
+        return isOther(directory)
+                && store.record().getFormerDirectoriesList().stream()
+                        .allMatch(former -> Identities.differ(former, directory));
     }
 
     private Stream<Integer> conflicted() {
@@ -173,7 +196,7 @@ final class OtherHistories {
     private List<String> inOtherDirectories(long nowNanos) {
         return seen.entrySet().stream()
                 .filter(node -> nowNanos - node.getValue().atNanos() <= settings.freshNanos()
-                        && isOther(node.getValue().directory()))
+                        && isOther(node.getValue().shown().getDirectory()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -204,7 +227,8 @@ final class OtherHistories {
                 + (historyOf(first.get()).orElse(0L) == 0
                         ? "a restore has replaced its data on " + conflicts.keySet() + ". If that restore was a test"
                         : conflicts.keySet() + " have another restore. Either may be the later one. If theirs is wrong")
-                + ", delete " + data + "those nodes, or take them from the wanted members. Otherwise delete " + data
+                + ", delete " + data
+                + "those nodes and start them, or take them from the wanted members. Otherwise delete " + data
                 + self);
     }
 }
