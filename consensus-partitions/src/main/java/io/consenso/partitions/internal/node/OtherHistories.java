@@ -38,6 +38,9 @@ final class OtherHistories {
     /** The last greeting of each wanted node. */
     private final SortedMap<String, Seen> seen = new TreeMap<>();
 
+    /** What others have told about wanted nodes that have not greeted. It also concerns copies that arrive later. */
+    private final SortedMap<String, Conflict> told = new TreeMap<>();
+
     /** The nodes that have greeted since the start, or since the last conflict has ended. */
     private final Set<String> compared = new HashSet<>();
 
@@ -94,18 +97,24 @@ final class OtherHistories {
         seen.put(from, new Seen(shown, nowNanos));
         compared.add(from);
         conflicts.merge(from, shown, this::updated);
-        hello.getConflictsList().stream()
-                .filter(told -> !told.getNode().equals(self) && !seen.containsKey(told.getNode()))
-                .forEach(told -> conflicts.putIfAbsent(told.getNode(), told));
+        hello.getConflictsList().forEach(conflict -> told.merge(conflict.getNode(), conflict, OtherHistories::union));
+        told.keySet().removeIf(node -> node.equals(self) || seen.containsKey(node));
         dropEarlierHistories();
-        return shown.getHistoriesCount() > 0 || !conflicts.isEmpty() || !stopped.isEmpty() || !waiting.isEmpty();
+        return shown.getHistoriesCount() > 0
+                || hello.getConflictsCount() > 0
+                || !conflicts.isEmpty()
+                || !stopped.isEmpty()
+                || !waiting.isEmpty();
     }
 
     /** A partition that has moved on is still in the other directory. */
     private Conflict updated(Conflict before, Conflict shown) {
-        if (!isOther(shown.getDirectory()) || !before.getDirectory().equals(shown.getDirectory())) {
-            return shown;
-        }
+        return isOther(shown.getDirectory()) && before.getDirectory().equals(shown.getDirectory())
+                ? union(before, shown)
+                : shown;
+    }
+
+    private static Conflict union(Conflict before, Conflict shown) {
         Set<History> both = new LinkedHashSet<>(before.getHistoriesList());
         both.addAll(shown.getHistoriesList());
         return shown.toBuilder().clearHistories().addAllHistories(both).build();
@@ -120,9 +129,11 @@ final class OtherHistories {
         waitedNanos = wanted.isEmpty() && !list.isEmpty() ? 0 : waitedNanos;
         wanted = list;
         if (!wanted.isEmpty()) {
-            Stream.of(conflicts.keySet(), seen.keySet(), compared).forEach(nodes -> nodes.retainAll(wanted));
+            Stream.of(conflicts.keySet(), seen.keySet(), told.keySet(), compared)
+                    .forEach(nodes -> nodes.retainAll(wanted));
         }
         seen.forEach((node, last) -> conflicts.merge(node, last.shown(), this::updated));
+        told.forEach((node, conflict) -> conflicts.merge(node, conflict, (own, other) -> union(other, own)));
         // A copy can arrive at any time, and must then wait for the next comparison.
         Set<Integer> uncompared = new HashSet<>(conflicted().toList());
         uncompared.removeIf(partition ->

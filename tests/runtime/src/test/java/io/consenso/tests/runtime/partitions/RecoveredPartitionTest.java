@@ -124,6 +124,22 @@ class RecoveredPartitionTest extends PartitionedTest {
     }
 
     @Test
+    void anOldHistoryDoesNotServeOnNewNodesThatWereOnlyToldOfTheRecovery() {
+        foundAndStop(1);
+        recover(1, 0);
+        cluster.boot(2, 3);
+        cluster.awaitReady(2);
+        cluster.boot(1);
+        awaitAdvice(2, "a restore has replaced");
+        cluster.crash(1);
+        cluster.want(1, 4, 5);
+        cluster.boot(4, 5);
+        assertThat(cluster.simulation.runUntil(() -> serves(4, 0) || serves(5, 0), Duration.ofSeconds(60)))
+                .isFalse();
+        awaitAdvice(4, "a restore has replaced");
+    }
+
+    @Test
     void theOrderOfTwoRecoveriesOutlastsTheDirectory() {
         foundAndStop(1);
         recover(1, 0);
