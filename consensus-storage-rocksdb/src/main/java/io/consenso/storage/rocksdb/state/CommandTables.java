@@ -246,7 +246,7 @@ final class CommandTables implements Tables, Indexes.Rows {
             List<Indexes.Change> changes = new ArrayList<>(indexes.changes(batch, table, row.key, row.value, null));
             changes.add(new Indexes.Change(table, new Row(row.key, null)));
             for (Indexes.Change change : changes) {
-                checksum += change.isNote() ? 0 : checksumOf(change.entry().key);
+                checksum += change.isNote() ? 0 : checksumOf(change);
                 if (isInHeap) {
                     batch.putUncounted(change.family(), change.entry().key, null);
                     if (!change.isNote()) {
@@ -262,9 +262,10 @@ final class CommandTables implements Tables, Indexes.Rows {
         return checksum;
     }
 
-    private static long checksumOf(byte[] key) {
+    private static long checksumOf(Indexes.Change change) {
         var checksum = new CRC32C();
-        checksum.update(key);
+        checksum.update(Bytes.ofUtf8(change.family()).toArray());
+        checksum.update(change.entry().key);
         // A CRC is linear, so different blocks of consecutive keys would have the same sum.
         long mixed = checksum.getValue() * 0x9E3779B97F4A7C15L;
         return mixed ^ (mixed >>> 32);

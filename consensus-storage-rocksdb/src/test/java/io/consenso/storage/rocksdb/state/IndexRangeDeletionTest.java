@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,6 +196,22 @@ class IndexRangeDeletionTest {
             tables.deleteRange(EVEN);
             assertThat(tables.get(unique, 3_001L)).isEmpty();
         }));
+    }
+
+    @Test
+    void theDigestShowsFromWhichIndexAnEntryWasDeleted() throws IOException {
+        long[] flip = {0};
+        var first = ROWS.index("first", long.class, value -> value ^ flip[0]).unique();
+        var second =
+                ROWS.index("second", long.class, value -> value ^ flip[0] ^ 1).unique();
+        Supplier<ScriptedMachine> build = () -> Builds.machine(List.of(ROWS), List.of(PARITY, first, second));
+        machine = builds.open(build.get());
+        fill(0);
+        assertThat(digestOnCopy(build.get(), tables -> tables.deleteRange(EVEN)))
+                .isNotEqualTo(digestOnCopy(build.get(), tables -> {
+                    flip[0] = 1;
+                    tables.deleteRange(EVEN);
+                }));
     }
 
     @Test
