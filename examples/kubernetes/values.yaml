@@ -36,7 +36,7 @@ engine: raft
 
 image:
   repository: localhost/kv
-  tag: 0.4.0
+  tag: 0.5.0
   pullPolicy: IfNotPresent
   pullSecrets: []
 
