@@ -11,7 +11,8 @@ import java.util.Objects;
 final class Releases {
     static final Path ROOT = Path.of("src/test/resources/released");
 
-    private static final Map<String, String> COMMITS = Map.of("0.1", "fce074c0", "0.2", "f99a2ee3", "0.3", "03e47d98");
+    private static final Map<String, String> COMMITS =
+            Map.of("0.1", "fce074c0", "0.2", "f99a2ee3", "0.3", "03e47d98", "0.4", "3eaf5dfb");
 
     private Releases() {}
 
