@@ -40,11 +40,12 @@ public final class ConsensoAutoConfiguration {
     static GroupBeans consensoGroupBeans(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
         List<Setting> settings = Setting.allOf(environment);
-        PropertyNames.check(settings);
-        StrayMembers.check(environment);
-        YamlScalars.check(settings);
         Mode mode = Mode.of(environment, context.getBeanFactory());
-        IgnoredSettings.check(environment, settings, mode, hasPartitions(context));
+        DoubtfulSettings doubts = new DoubtfulSettings(environment, mode);
+        PropertyNames.check(settings, doubts);
+        StrayMembers.check(environment, doubts);
+        YamlScalars.check(settings, doubts);
+        IgnoredSettings.check(environment, settings, mode, hasPartitions(context), doubts);
         mode.requireNoneMisplaced(environment, settings);
         return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), environment, mode);
     }
@@ -63,9 +64,11 @@ public final class ConsensoAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ConfigurationPropertiesBindHandlerAdvisor consensoBinding(ConfigurableApplicationContext context) {
         Environment environment = context.getEnvironment();
-        boolean isInMemory = Mode.of(environment, context.getBeanFactory()).isInMemoryByChoice(environment);
+        Mode mode = Mode.of(environment, context.getBeanFactory());
+        boolean isInMemory = mode.isInMemoryByChoice(environment);
+        DoubtfulSettings doubts = new DoubtfulSettings(environment, mode);
         Set<String> foreign = hasPartitions(context) ? Set.of() : IgnoredSettings.sharedOfPartitions(environment);
-        return parent -> new PropertyValues(new EmptySections(parent), isInMemory, foreign);
+        return parent -> new PropertyValues(new EmptySections(parent), isInMemory, foreign, doubts);
     }
 
     @Bean(GroupBeans.GROUPS)
@@ -87,7 +90,12 @@ public final class ConsensoAutoConfiguration {
         ReplicaSettings settings = new ReplicaSettings(properties, beans, replicas, partitions);
         NetworkSettings network = new NetworkSettings(properties.cluster(), environment, transports);
         return switch (beans.mode()) {
-            case MEMBER -> new MemberGroups(settings, network, storage);
+            case MEMBER ->
+                new MemberGroups(
+                        settings,
+                        Peers.of(properties, new DoubtfulSettings(environment, Mode.MEMBER)),
+                        network,
+                        storage);
             case CLIENT -> new RemoteGroups(properties, network);
             case LOCAL -> MemoryGroups.local(settings);
             case TEST -> test.getObject().open(settings);

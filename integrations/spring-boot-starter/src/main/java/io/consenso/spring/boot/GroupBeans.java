@@ -102,9 +102,11 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                 .findFirst();
     }
 
-    /** Returns the property that names this group, if it is one of the starter. */
+    /** Returns the property that has given this group of the starter another name than its default. */
     Optional<String> renamingProperty(String group) {
-        return Optional.ofNullable(NAME_PROPERTIES.get(machineBean(group)));
+        String bean = machineBean(group);
+        return Optional.ofNullable(NAME_PROPERTIES.get(bean))
+                .filter(property -> !declaredName(bean).equals(Optional.of(group)));
     }
 
     @Override

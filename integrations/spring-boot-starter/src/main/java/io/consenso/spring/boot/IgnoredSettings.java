@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,7 +32,7 @@ final class IgnoredSettings {
             Pattern.compile("(?:^|,)((?:-D|\\p{Pd}*)(consenso\\.[a-z0-9.-]+))=([^,]*)");
 
     /** An application without partitions may have variables of its own that resemble these. */
-    private static final Set<String> OF_PARTITIONS = Set.of(
+    static final Set<String> OF_PARTITIONS = Set.of(
             "consenso.partitions",
             "consenso.copies",
             "consenso.zone",
@@ -54,8 +55,13 @@ final class IgnoredSettings {
         this.settings = settings;
     }
 
-    static void check(ConfigurableEnvironment environment, List<Setting> settings, Mode mode, boolean hasPartitions) {
-        new IgnoredSettings(environment, settings, mode, hasPartitions).check();
+    static void check(
+            ConfigurableEnvironment environment,
+            List<Setting> settings,
+            Mode mode,
+            boolean hasPartitions,
+            Consumer<StartFailure> doubts) {
+        new IgnoredSettings(environment, settings, mode, hasPartitions).check(doubts);
     }
 
     /** Returns the keys of partitions that variables or system properties set. */
@@ -67,18 +73,23 @@ final class IgnoredSettings {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private void check() {
+    private void check(Consumer<StartFailure> doubts) {
         for (Setting setting : settings) {
             Resemblance.of(setting).ifPresent(resemblance -> check(setting, resemblance));
         }
         environment.getPropertySources().forEach(this::checkArguments);
         if (!faults.isEmpty()) {
-            throw new StartFailure(
+            StartFailure failure = new StartFailure(
                     String.join("\n", faults),
                     "Correct the names or their indentation, or remove these settings."
                             + (mode == Mode.LOCAL && !isInMemoryByChoice
                                     ? " For one replica in memory, set consenso.local=true."
                                     : ""));
+            if (mode == Mode.LOCAL) {
+                // One of these settings may be the reason why the process has no peers.
+                throw failure;
+            }
+            doubts.accept(failure);
         }
         if (!hasPartitions && mode != Mode.CLIENT && !isInMemoryByChoice) {
             settings.stream()

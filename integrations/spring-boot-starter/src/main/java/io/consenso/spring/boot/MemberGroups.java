@@ -74,11 +74,12 @@ final class MemberGroups extends Groups {
     /** Checks all properties before it opens anything. */
     MemberGroups(
             ReplicaSettings settings,
+            Peers peers,
             NetworkSettings networkSettings,
             ObjectProvider<RocksOptionsCustomizer> storageCustomizers) {
         this.settings = settings;
+        this.peers = peers;
         ConsensoProperties properties = settings.properties();
-        peers = Peers.of(properties);
         witnesses = members("consenso.witnesses", properties.witnesses());
         formWithout = members("consenso.form-without", properties.formWithout());
         engine = settings.engine(properties.electionTimeout());
@@ -229,7 +230,8 @@ final class MemberGroups extends Groups {
                             + String.join(",", unused) + ".");
         } else if (!unused.isEmpty()) {
             LOG.warn(
-                    "{} has the data of the groups {}, which have no state machine. If they are given up, list them in consenso.retired-groups",
+                    "{} has the data of the groups {}, which have no state machine. If they are given up, list them in consenso.retired-groups."
+                            + " If one has the locks of this application, name it in consenso.coordination.group or consenso.shedlock.group",
                     data,
                     unused);
         }

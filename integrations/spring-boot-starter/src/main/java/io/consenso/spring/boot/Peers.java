@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,21 +31,21 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
     private static final String SOURCE = "consenso.autopilot.members";
     private static final String ADDRESS = "consenso.autopilot.address";
 
-    static Peers of(ConsensoProperties properties) {
+    static Peers of(ConsensoProperties properties, Consumer<StartFailure> doubts) {
         Optional<String> id = PropertyText.text("consenso.id", properties.id());
         Optional<String> members = PropertyText.list(MEMBERS, properties.members());
         Optional<String> source =
                 PropertyText.list(SOURCE, properties.autopilot().members());
         Optional<String> data = PropertyText.text("consenso.data", properties.data());
         requireComplete(id, members.or(() -> source), data);
-        requireNoComment(data.orElseThrow());
+        checkNewPath(data.orElseThrow(), doubts);
         PeerId self = StartFailure.checking("consenso.id", () -> PeerId.of(id.orElseThrow()));
         Optional<InetSocketAddress> address = StartFailure.checking(
                 ADDRESS,
                 () -> PropertyText.text(ADDRESS, properties.autopilot().address())
                         .map(Addresses::parse));
         if (members.isEmpty()) {
-            requireNoFixedStart(properties);
+            checkNoFixedStart(properties, doubts);
             return withAutopilot(self, source.orElseThrow(), address);
         } else if (source.isPresent()
                 || address.isPresent()
@@ -77,23 +78,27 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
     }
 
     /** A properties file has no comments at the end of a line. A directory that exists may hold data. */
-    private static void requireNoComment(String data) {
-        if (data.matches("(?s).*\\s#.*")
-                && !Files.exists(StartFailure.checking("consenso.data", () -> PathText.parse(data)))) {
-            throw new StartFailure(
+    private static void checkNewPath(String data, Consumer<StartFailure> doubts) {
+        if (Files.exists(StartFailure.checking("consenso.data", () -> PathText.parse(data)))) {
+            return;
+        }
+        if (PropertyText.isQuoted(data)) {
+            throw PropertyText.hasQuotes("consenso.data", data);
+        } else if (data.matches("(?s).*\\s#.*")) {
+            doubts.accept(new StartFailure(
                     "consenso.data has a comment in its value " + ForeignText.quoted(data) + ".",
-                    "Move the comment to a line of its own. If it is part of the name, create that directory.");
+                    "Move the comment to a line of its own. If it is part of the name, create that directory."));
         }
     }
 
-    private static void requireNoFixedStart(ConsensoProperties properties) {
+    private static void checkNoFixedStart(ConsensoProperties properties, Consumer<StartFailure> doubts) {
         boolean formsWithout = !PropertyText.ids("consenso.form-without", properties.formWithout())
                 .isEmpty();
         if (formsWithout || properties.replaceLostStorage()) {
             String property = formsWithout ? "consenso.form-without" : "consenso.replace-lost-storage";
-            throw new StartFailure(
+            doubts.accept(new StartFailure(
                     property + " has no effect with " + SOURCE + ", with which a member finds out how it starts.",
-                    "Remove " + property + ".");
+                    "Remove " + property + "."));
         }
     }
 

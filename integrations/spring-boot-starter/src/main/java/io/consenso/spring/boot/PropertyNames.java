@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -79,11 +80,11 @@ final class PropertyNames {
     }
 
     /** Checks files and arguments. {@link IgnoredSettings} checks the sources that other programs use too. */
-    static void check(List<Setting> settings) {
+    static void check(List<Setting> settings, Consumer<StartFailure> doubts) {
         Set<String> faults = new TreeSet<>();
         for (Setting setting : settings) {
             if (!setting.isShared() && setting.isUnderPrefix()) {
-                fault(setting).ifPresent(faults::add);
+                fault(setting, doubts).ifPresent(faults::add);
             }
         }
         if (!faults.isEmpty()) {
@@ -91,17 +92,19 @@ final class PropertyNames {
         }
     }
 
-    private static Optional<String> fault(Setting setting) {
+    private static Optional<String> fault(Setting setting, Consumer<StartFailure> doubts) {
         ConfigurationPropertyName name = setting.key();
         // YAML has an empty value for a section whose keys are commented out.
         if (setting.boundKey().isPresent()
                 || (setting.text().isEmpty() && !below(name.toString()).isEmpty())) {
             return Optional.empty();
         } else if (setting.isItem() && PARTS.containsKey(name.toString())) {
-            return Optional.of(name + " takes one value, but no list.");
+            doubts.accept(new StartFailure(name + " takes one value, but no list.", "Correct or remove this key."));
+            return Optional.empty();
         } else if (name.getNumberOfElements() == 1) {
-            return Optional.of(
-                    PREFIX + " takes keys, but no value. In YAML, a blank must follow the colon of each key.");
+            doubts.accept(new StartFailure(
+                    PREFIX + " takes keys, but no value.", "In YAML, a blank must follow the colon of each key."));
+            return Optional.empty();
         }
         return Optional.of(setting + " is not a property of Consenso." + hint(name, similar(setting.lettersFrom(1))));
     }

@@ -25,19 +25,21 @@ final class PropertyText {
             throw new StartFailure(
                     property + " is " + ForeignText.quoted(value) + ", but that variable is not set.",
                     "Set the variable. A shell may need 'export', also for HOSTNAME.");
-        } else if (value != null) {
-            requireUnquoted(property, value);
+        } else if (value != null && isQuoted(value)) {
+            throw hasQuotes(property, value);
         }
         return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
     }
 
-    static void requireUnquoted(String property, String value) {
-        if (value.strip().matches("([\"']).*\\1")) {
-            // As a path, it would be relative, and so outside the volume of a container.
-            throw new StartFailure(
-                    property + " has quotes in its value " + ForeignText.line(value) + ".",
-                    "Remove them. They are kept in a properties file, an env file of Docker, and a list of variables in Compose.");
-        }
+    /** As a path, such a value would be relative, and so outside the volume of a container. */
+    static boolean isQuoted(String value) {
+        return value.matches("([\"']).*\\1");
+    }
+
+    static StartFailure hasQuotes(String property, String value) {
+        return new StartFailure(
+                property + " has quotes in its value " + ForeignText.line(value) + ".",
+                "Remove them. They are kept in a properties file, an env file of Docker, and a list of variables in Compose.");
     }
 
     /** Returns the items as one text for {@link Addresses}. It keeps the line breaks, because they end comments. */

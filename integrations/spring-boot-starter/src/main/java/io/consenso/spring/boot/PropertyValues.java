@@ -9,8 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -18,6 +21,8 @@ import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.convert.ConversionException;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -46,17 +51,19 @@ final class PropertyValues extends AbstractBindHandler {
 
     private final Map<Class<?>, BiFunction<String, String, Object>> parsers;
     private final Set<String> foreign;
+    private final Consumer<StartFailure> doubts;
 
-    /** Is set while Boot looks up a value for it. Boot creates a handler for each binding. */
-    private @Nullable BiFunction<String, String, Object> parser;
+    /** The type of the property, while Boot looks up its text. Boot creates a handler for each binding. */
+    private @Nullable Class<?> parsed;
 
     /**
      * @param allowsShortTimes whether a time below its minimum is only logged, because tests use such times
      * @param foreign the keys that have no effect, and whose values may be meant for another program
      */
-    PropertyValues(BindHandler parent, boolean allowsShortTimes, Set<String> foreign) {
+    PropertyValues(BindHandler parent, boolean allowsShortTimes, Set<String> foreign, Consumer<StartFailure> doubts) {
         super(parent);
         this.foreign = foreign;
+        this.doubts = doubts;
         parsers = Map.of(
                 boolean.class, (key, text) -> Words.isOn(text),
                 Boolean.class, (key, text) -> Words.isOn(text),
@@ -69,15 +76,15 @@ final class PropertyValues extends AbstractBindHandler {
     @SuppressWarnings("unchecked") // onSuccess returns a value of the type T
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
         Class<?> type = target.getType().toClass();
-        parser = PropertyNames.hasType(name.toString(), type) ? parsers.get(type) : null;
-        return super.onStart(name, parser == null ? target : (Bindable<T>) Bindable.of(Object.class), context);
+        parsed = PropertyNames.hasType(name.toString(), type) && parsers.containsKey(type) ? type : null;
+        return super.onStart(name, parsed == null ? target : (Bindable<T>) Bindable.of(Object.class), context);
     }
 
     @Override
     public @Nullable Object onSuccess(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-        BiFunction<String, String, Object> pending = parser;
-        parser = null;
+        Class<?> pending = parsed;
+        parsed = null;
         String key = name.toString();
         Object value = result;
         if (pending != null) {
@@ -85,10 +92,9 @@ final class PropertyValues extends AbstractBindHandler {
             if (text.isEmpty()) {
                 return null;
             }
-            PropertyText.requireUnquoted(key, text);
-            value = StartFailure.checking(key, () -> pending.apply(key, text));
+            value = parse(key, text, pending);
         } else if (result instanceof List<?> names && LISTS_OF_NAMES.contains(key)) {
-            requireNames(key, names.stream().map(String::valueOf).toList());
+            checkNames(key, names.stream().map(String::valueOf).toList());
         } else if (result instanceof String text && key.equals("consenso.cluster")) {
             value = text.strip();
         }
@@ -98,7 +104,7 @@ final class PropertyValues extends AbstractBindHandler {
     @Override
     public @Nullable Object onFailure(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
-        parser = null;
+        parsed = null;
         return foreign.contains(name.toString()) ? null : super.onFailure(name, target, context, error);
     }
 
@@ -106,8 +112,34 @@ final class PropertyValues extends AbstractBindHandler {
     public void onFinish(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
             throws Exception {
-        parser = null;
+        parsed = null;
         super.onFinish(name, target, context, result);
+    }
+
+    /** A text that only Boot can read is doubtful. No released build has read the keys of partitions in that way. */
+    private Object parse(String key, String text, Class<?> type) {
+        if (PropertyText.isQuoted(text)) {
+            throw PropertyText.hasQuotes(key, text);
+        }
+        try {
+            return Objects.requireNonNull(parsers.get(type)).apply(key, text);
+        } catch (IllegalArgumentException e) {
+            StartFailure failure = StartFailure.invalid(key, e);
+            Object value = readByBoot(text, type);
+            if (value == null || IgnoredSettings.OF_PARTITIONS.contains(key)) {
+                throw failure;
+            }
+            doubts.accept(failure);
+            return value;
+        }
+    }
+
+    private static @Nullable Object readByBoot(String text, Class<?> type) {
+        try {
+            return ApplicationConversionService.getSharedInstance().convert(text, type);
+        } catch (ConversionException e) {
+            return null;
+        }
     }
 
     private static Duration duration(String key, String text, boolean allowsShort) {
@@ -139,15 +171,17 @@ final class PropertyValues extends AbstractBindHandler {
     }
 
     /** Any text is a valid name of a group or role, so nothing else would notice these mistakes. */
-    private static void requireNames(String key, List<String> names) {
-        PropertyText.requireUnquoted(key, String.join(",", names));
+    private void checkNames(String key, List<String> names) {
+        Stream.concat(Stream.of(String.join(",", names)), names.stream())
+                .filter(text -> PropertyText.isQuoted(text.strip()))
+                .findFirst()
+                .ifPresent(text -> doubts.accept(PropertyText.hasQuotes(key, text)));
         for (String name : names) {
-            PropertyText.requireUnquoted(key, name);
             if (name.strip().matches("(?s).*(\\R|\\s#|\\$\\{).*")) {
-                throw new StartFailure(
+                doubts.accept(new StartFailure(
                         key + " has the name " + ForeignText.quoted(name)
                                 + ", with a line break, a comment or a variable that is not set.",
-                        "Write only names, with commas between them.");
+                        "Write only names, with commas between them."));
             }
         }
     }

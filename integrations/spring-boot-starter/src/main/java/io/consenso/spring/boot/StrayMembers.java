@@ -4,6 +4,7 @@ package io.consenso.spring.boot;
 
 import io.consenso.ForeignText;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -21,22 +22,22 @@ final class StrayMembers {
 
     private StrayMembers() {}
 
-    static void check(Environment environment) {
-        LISTS.forEach(list -> check(environment, ConfigurationPropertyName.of(list)));
+    static void check(Environment environment, Consumer<StartFailure> doubts) {
+        LISTS.forEach(list -> check(environment, ConfigurationPropertyName.of(list), doubts));
     }
 
     /** Boot takes a list from the first source that has it. */
-    private static void check(Environment environment, ConfigurationPropertyName list) {
+    private static void check(Environment environment, ConfigurationPropertyName list, Consumer<StartFailure> doubts) {
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             ConfigurationProperty whole = source.getConfigurationProperty(list);
             boolean hasItems = source.getConfigurationProperty(list.append("[0]")) != null
                     || source.getConfigurationProperty(list.append("[1]")) != null;
             if (whole != null && hasItems) {
-                throw new StartFailure(
+                doubts.accept(new StartFailure(
                         list + " has both a value and numbered items, which would be ignored.",
-                        "Write all members in one of these forms.");
+                        "Write all members in one of these forms."));
             } else if (whole != null && source.getUnderlyingSource() instanceof OriginTrackedMapPropertySource file) {
-                requireNotContinued(list, whole.getValue().toString().strip(), file);
+                checkNotContinued(list, whole.getValue().toString().strip(), file, doubts);
             }
             if (whole != null || hasItems) {
                 return;
@@ -45,8 +46,11 @@ final class StrayMembers {
     }
 
     /** In a properties file, a line {@code b=two:7000} is a property of its own unless a backslash precedes it. */
-    private static void requireNotContinued(
-            ConfigurationPropertyName list, String value, OriginTrackedMapPropertySource file) {
+    private static void checkNotContinued(
+            ConfigurationPropertyName list,
+            String value,
+            OriginTrackedMapPropertySource file,
+            Consumer<StartFailure> doubts) {
         List<String> keys = List.of(file.getPropertyNames());
         int next = keys.indexOf(list.toString()) + 1;
         if (next == 0 || next == keys.size() || !file.getName().contains(".properties") || !value.contains("=")) {
@@ -61,8 +65,9 @@ final class StrayMembers {
                 + " If that line is no member, move it away from the list.";
         boolean breaksOff = value.endsWith(",") || value.contains("#") || !value.contains(",");
         if (breaksOff) {
-            throw new StartFailure(problem, remedy);
+            doubts.accept(new StartFailure(problem, remedy));
+        } else {
+            LOG.warn("{} {}", problem, remedy);
         }
-        LOG.warn("{} {}", problem, remedy);
     }
 }

@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.boot;
 
+import io.consenso.ForeignText;
 import io.consenso.Internal;
 import io.consenso.Words;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -15,39 +18,58 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /** Reads switches before the properties are bound. For {@code @ConditionalOnProperty}, all but "false" would be on. */
 @Internal
 public final class Switches {
+    private static final Logger LOG = ForeignText.logger(Switches.class);
+
     private Switches() {}
 
     /** Returns empty if the property is missing or blank. Fails the start if it is no switch. */
     public static Optional<Boolean> find(Environment environment, String property) {
-        return Optional.ofNullable(
-                        Binder.get(environment).bind(property, String.class).orElse(null))
-                .filter(text -> !text.isBlank())
-                .map(text -> StartFailure.checking(property, () -> Words.isOn(text)));
+        return text(environment, property).map(text -> StartFailure.checking(property, () -> Words.isOn(text)));
     }
 
-    /** The first property that is set decides. Without any, the switch is on. */
-    private static ConditionOutcome outcome(ConditionContext context, String... properties) {
-        for (String property : properties) {
-            Optional<Boolean> isOn = find(context.getEnvironment(), property);
-            if (isOn.isPresent()) {
-                return new ConditionOutcome(isOn.get(), property + " is " + isOn.get());
-            }
-        }
-        return ConditionOutcome.match(properties[0] + " is not set");
+    private static Optional<String> text(Environment environment, String property) {
+        return Optional.ofNullable(
+                        Binder.get(environment).bind(property, String.class).orElse(null))
+                .filter(text -> !text.isBlank());
     }
 
     static final class OnCoordination extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return outcome(context, "consenso.coordination.enabled");
+            String property = "consenso.coordination.enabled";
+            boolean isOn = find(context.getEnvironment(), property).orElse(true);
+            return new ConditionOutcome(isOn, property + " is " + isOn);
         }
     }
 
-    /** Does what {@code @ConditionalOnEnabledHealthIndicator} does, whose package differs between Boot 3 and 4. */
+    /** Stands in for {@code @ConditionalOnEnabledHealthIndicator}, whose package differs between Boot 3 and 4. */
     static final class OnHealth extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return outcome(context, "management.health.consenso.enabled", "management.health.defaults.enabled");
+            Environment environment = context.getEnvironment();
+            return outcome(environment, "management.health.consenso.enabled")
+                    .or(() -> outcome(environment, "management.health.defaults.enabled")
+                            .filter(any -> !isInHealthGroup(environment)))
+                    .orElseGet(() -> ConditionOutcome.match("the health indicator of Consenso is not turned off"));
+        }
+
+        private static Optional<ConditionOutcome> outcome(Environment environment, String property) {
+            return text(environment, property).map(text -> {
+                Optional<Boolean> isOn = Words.asSwitch(text);
+                if (isOn.isEmpty()) {
+                    LOG.warn("{} is {}, which is no switch, and counts as true", property, ForeignText.quoted(text));
+                }
+                return new ConditionOutcome(isOn.orElse(true), property + " is " + isOn.orElse(true));
+            });
+        }
+
+        /** Boot does not start if a health group names an indicator that is missing. */
+        private static boolean isInHealthGroup(Environment environment) {
+            return Setting.allOf(environment).stream()
+                    .filter(setting -> setting.lettersFrom(0).matches("managementendpointhealthgroup.*(in|ex)clude"))
+                    .flatMap(setting -> Stream.of(
+                            environment.resolvePlaceholders(setting.text()).split(",", -1)))
+                    .anyMatch(name -> name.strip().equals("consenso"));
         }
     }
 }

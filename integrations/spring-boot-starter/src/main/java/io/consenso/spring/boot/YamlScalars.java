@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.boot.origin.OriginLookup;
@@ -25,18 +26,18 @@ final class YamlScalars {
 
     private YamlScalars() {}
 
-    static void check(List<Setting> settings) {
+    static void check(List<Setting> settings, Consumer<StartFailure> doubts) {
         // Boot takes a value, or all items of a list, from the first source that has the key.
         Map<String, String> deciding = new HashMap<>();
         for (Setting setting : settings) {
             String source = setting.source().getName();
             setting.boundKey()
                     .filter(key -> deciding.computeIfAbsent(key, any -> source).equals(source))
-                    .ifPresent(key -> check(key, setting));
+                    .ifPresent(key -> check(key, setting, doubts));
         }
     }
 
-    private static void check(String key, Setting setting) {
+    private static void check(String key, Setting setting, Consumer<StartFailure> doubts) {
         Object value = setting.source().getProperty(setting.written());
         if (!(value instanceof Number || value instanceof Boolean)) {
             return;
@@ -45,16 +46,16 @@ final class YamlScalars {
         String written = written(setting.source(), setting.written()).orElse(read);
         boolean isText = PropertyNames.hasType(key, String.class) || PropertyNames.hasType(key, List.class);
         if (isText && !written.equals(read)) {
-            throw new StartFailure(
+            doubts.accept(new StartFailure(
                     setting + " is " + written + ", but YAML reads that as " + read + ".",
-                    "Put it in quotes. If members have already run with this value, write \"" + read + "\".");
+                    "Put it in quotes. If members have already run with this value, write \"" + read + "\"."));
         } else if (value instanceof Number && written.matches("\\+?0[0-9_]+|.*:.*") && !isSame(written, read)) {
-            throw new StartFailure(
+            doubts.accept(new StartFailure(
                     setting + " is " + written + ", but YAML reads that as " + read + ".",
-                    "Write a number without leading zeros and colons, and a time with its unit.");
+                    "Write a number without leading zeros and colons, and a time with its unit."));
         } else if (!isText && value instanceof Double number && number != Math.rint(number)) {
-            throw new StartFailure(
-                    setting + " is " + written + ", which is no whole number.", "Write one, or add a unit.");
+            doubts.accept(new StartFailure(
+                    setting + " is " + written + ", which is no whole number.", "Write one, or add a unit."));
         }
     }
 

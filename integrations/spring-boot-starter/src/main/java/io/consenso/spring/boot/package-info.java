@@ -19,6 +19,11 @@
  *
  * <h2>Settings</h2>
  *
+ * <p>A setting that is ignored, or read in another way than it was probably meant, is refused only by a new group. A
+ * group is new if the data directory has never been opened, and no other member accepts a connection. The local replica
+ * is new at each start. Remote clients, {@code @InMemoryConsenso} and {@code local: true} only log a warning, but the
+ * local replica always refuses a misspelt name. The rules below say what a new group refuses.
+ *
  * <p>The local replica refuses to start on a cloud platform that Boot detects, such as Kubernetes, and with the profile
  * {@code prod} or {@code production}. It also refuses if a setting seems to describe members, such as {@code
  * app.consenso.members} or {@code CONSENSO_PEERS}. The property {@code consenso.local} overrides these rules.
@@ -59,7 +64,8 @@
  *
  * <p>The probes for liveness and readiness follow {@code ApplicationAvailability}; if you have your own bean of that
  * type, add {@code consenso} to their health groups. {@code management.health.consenso.enabled} turns the endpoint
- * {@code /actuator/health/consenso} on or off. By default, it follows {@code management.health.defaults.enabled}.
+ * {@code /actuator/health/consenso} on or off. By default, it follows {@code management.health.defaults.enabled},
+ * but stays on if a health group names it.
  */
 @NullMarked
 package io.consenso.spring.boot;

@@ -150,7 +150,8 @@ class ConfigurationTest {
                 Apps.variables(Map.of("CONSENSO_MEMBERS_0", "a=one:1", "CONSENSO_MEMBERS_1", "b=two:2")));
         for (PropertySource<?> form : forms) {
             Peers peers = Peers.of(
-                    bind(form, Map.of("consenso.id", "${NAME_OF_HOST}", "NAME_OF_HOST", "b", "consenso.data", "data")));
+                    bind(form, Map.of("consenso.id", "${NAME_OF_HOST}", "NAME_OF_HOST", "b", "consenso.data", "data")),
+                    Settings::refuse);
 
             assertThat(peers.self()).isEqualTo(PeerId.of("b"));
             assertThat(Addresses.formatPeers(peers.addresses())).isEqualTo("a=one:1,b=two:2");
@@ -188,8 +189,8 @@ class ConfigurationTest {
             String address = i % 4 == 1 ? "one:1" : "";
             Binder binder = new Binder(new MapConfigurationPropertySource(Map.of(
                     key, text, "consenso.id", "a", "consenso.data", "data", "consenso.autopilot.address", address)));
-            Throwable thrown =
-                    catchThrowable(() -> Peers.of(binder.bindOrCreate("consenso", ConsensoProperties.class)));
+            Throwable thrown = catchThrowable(
+                    () -> Peers.of(binder.bindOrCreate("consenso", ConsensoProperties.class), Settings::refuse));
             if (thrown != null) {
                 assertThat(thrown).as(text).isInstanceOf(StartFailure.class).hasMessageContaining("consenso.");
             }
@@ -203,9 +204,11 @@ class ConfigurationTest {
     }
 
     private static Peers autopilot(String source, String address) {
-        return Peers.of(bind(
-                properties(Map.of("consenso.autopilot.members", source, "consenso.autopilot.address", address)),
-                Map.of("consenso.id", "a", "consenso.data", "data")));
+        return Peers.of(
+                bind(
+                        properties(Map.of("consenso.autopilot.members", source, "consenso.autopilot.address", address)),
+                        Map.of("consenso.id", "a", "consenso.data", "data")),
+                Settings::refuse);
     }
 
     private static MapPropertySource properties(Map<String, Object> values) {
@@ -216,7 +219,7 @@ class ConfigurationTest {
         StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().addFirst(first);
         environment.getPropertySources().addLast(new MapPropertySource("more", more));
-        PropertyNames.check(Setting.allOf(environment));
+        PropertyNames.check(Setting.allOf(environment), Settings::refuse);
         return Binder.get(environment).bindOrCreate("consenso", ConsensoProperties.class);
     }
 

@@ -91,17 +91,19 @@ class GroupNamesTest {
                 .contains("consenso.coordination.group", "consenso.retired-groups=coordination");
         apps.start(member, "consenso.coordination.group=locks", "consenso.retired-groups=coordination")
                 .close();
-        assertThat(apps.failure(member, "consenso.retired-groups=coordination"))
+        assertThat(apps.failure(member, "consenso.coordination.group=locks", "consenso.retired-groups=locks"))
                 .contains("consenso.coordination.group");
     }
 
     @Test
     @Tag("process")
-    void aMemberRefusesToReturnToTheDefaultName(@TempDir Path directory) {
+    @ExtendWith(OutputCaptureExtension.class)
+    void aMemberWarnsIfItReturnsToTheDefaultName(@TempDir Path directory, CapturedOutput log) {
         List<String> member = Apps.member("a", "a=" + Apps.address(), directory);
         apps.start(WithShedLock.class, member, "consenso.shedlock.group=jobs").close();
 
-        assertThat(apps.failure(WithShedLock.class, member))
-                .contains("consenso.shedlock.group", "consenso.retired-groups=jobs");
+        apps.start(WithShedLock.class, member);
+
+        assertThat(log).contains("[jobs], which have no state machine", "consenso.shedlock.group");
     }
 }

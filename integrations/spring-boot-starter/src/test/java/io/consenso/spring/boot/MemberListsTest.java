@@ -171,12 +171,12 @@ class MemberListsTest {
         environment
                 .getPropertySources()
                 .addLast(new MapPropertySource("more", Map.of("consenso.id", "a", "consenso.data", "data")));
-        StrayMembers.check(environment);
+        StrayMembers.check(environment, Settings::refuse);
         return Binder.get(environment).bindOrCreate("consenso", ConsensoProperties.class);
     }
 
     private static Set<PeerId> members(PropertySource<?> source) throws IOException {
-        Peers peers = Peers.of(bind(source));
+        Peers peers = Peers.of(bind(source), Settings::refuse);
         return peers.wanted().isPresent()
                 ? peers.wanted().get().read().keySet()
                 : peers.addresses().keySet();

@@ -33,7 +33,7 @@ import org.springframework.core.env.StandardEnvironment;
 
 /** Tests that a setting works or is named, and that the settings of other programs do no harm. */
 class MistakenSettingsTest {
-    private static final String MEMBER = "consenso: {id: a, members: 'a=one:1', data: /data/a}";
+    private static final String MEMBER = "consenso: {id: a, members: 'a=" + Apps.address() + "', data: /data/a}";
 
     @RegisterExtension
     final Apps apps = new Apps();
@@ -186,7 +186,7 @@ class MistakenSettingsTest {
             CONSENSO_AUTOPILOT_ENABLED=true | consenso.autopilot.members=dns:x  | true
             CONSENSO_DATA_DIR=/data/        | consenso.data=/data/a             | true
             CONSENSO_NODE_ID=b              | consenso.client.addresses=one:1   | true
-            CONSENSO_CLUSTER_NAME=shop      | consenso.client.addresses=one:1   | false
+            CONSENSO_CLUSTER_NAME=shop      | consenso.cluster=other            | false
             """)
     void aVariableIsRefusedOnlyIfTheProcessWouldContradictIt(String variable, String property, boolean starts) {
         Throwable failure = catchThrowable(() -> bind(source("variable", variable), properties(property)));
@@ -270,6 +270,7 @@ class MistakenSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             consenso.data=data # of this member | consenso.data has a comment
+            'consenso.data="data" '             | consenso.data has quotes
             consenso.form-without=b             | consenso.form-without has no effect
             consenso.replace-lost-storage=on    | consenso.replace-lost-storage has no effect
             """)
@@ -277,7 +278,7 @@ class MistakenSettingsTest {
         ConsensoProperties bound =
                 bind(properties(line), yaml("consenso: {id: a, data: data, autopilot.members: 'a=one:1, b=two:2'}"));
 
-        assertThatThrownBy(() -> Peers.of(bound)).hasMessageContaining(message);
+        assertThatThrownBy(() -> Peers.of(bound, Settings::refuse)).hasMessageContaining(message);
     }
 
     @ConfigurationProperties("shop")

@@ -42,6 +42,11 @@ final class Settings {
         }
     }
 
+    /** Treats a doubtful setting as a new group does. */
+    static void refuse(StartFailure failure) {
+        throw failure;
+    }
+
     /** The first source overrides the others. */
     static ConsensoProperties bind(PropertySource<?>... sources) {
         ConfigurableEnvironment environment = new AbstractEnvironment() {};
