@@ -92,7 +92,7 @@ public final class Consenso {
         EnvironmentDefaults variables = new EnvironmentDefaults(environment);
         return line.setDefaultValueProvider(variables)
                 .setExecutionStrategy(parsed -> {
-                    parsed.asCommandLineList().forEach(variables::requireNoneMisspelt);
+                    parsed.asCommandLineList().forEach(variables::warnOfMisspelt);
                     return new CommandLine.RunLast().execute(parsed);
                 })
                 .setParameterExceptionHandler((e, arguments) -> report(variables.naming(e), e.getCommandLine()))

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.ForeignText;
 import io.consenso.Words;
 import java.util.Locale;
 import java.util.Map;
@@ -41,8 +42,8 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
                 : failure;
     }
 
-    /** Throws if the parsed command lacks an option, and a variable has almost the name that would supply it. */
-    void requireNoneMisspelt(CommandLine command) {
+    /** Warns if the parsed command lacks an option, and a variable has almost the name that would supply it. */
+    void warnOfMisspelt(CommandLine command) {
         if (command.isUsageHelpRequested()) {
             return;
         }
@@ -52,8 +53,9 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
                     && !command.getParseResult().hasMatchedOption(option)) {
                 environment.forEach((name, value) -> {
                     if (!value.isBlank() && isMisspelt(name, variable(option))) {
-                        throw new ParameterException(
-                                command, name + " has no effect. Did you mean " + variable(option) + "?");
+                        command.getErr()
+                                .println(ForeignText.line(name) + " has no effect. Did you mean " + variable(option)
+                                        + "?");
                     }
                 });
             }

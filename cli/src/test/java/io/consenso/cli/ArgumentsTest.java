@@ -111,8 +111,9 @@ class ArgumentsTest {
 
         for (String name : List.of("CONSENSO_CLUSTR", "CONSENSO_CLUSTRE", "CONSENZO_CLUSTER", "consenso_cluster")) {
             environment.put(name, "shop");
-            assertThat(refusal("restore", "missing", "--id=a", "--data=missing"))
-                    .contains(name, "Did you mean CONSENSO_CLUSTER?");
+            assertThat(refusal("recover", "--data=missing", "--peers=a b"))
+                    .as("the command runs after the warning")
+                    .containsSubsequence(name, "Did you mean CONSENSO_CLUSTER?", "a peer must be id=host:port");
             assertThat(refusal("recover", "--data=missing", "--cluster=shop", "--peers=a b"))
                     .doesNotContain(name);
             environment.remove(name);

@@ -68,13 +68,12 @@ public final class AutopilotFlags {
     }
 
     /**
-     * Returns the settings, or empty without {@code --members}.
+     * Returns the settings, or empty without {@code --members}. Warns of variables that stand in for flags.
      *
-     * @throws IllegalArgumentException if the source is invalid or unavailable here, or another flag contradicts it.
-     *     Also if a variable such as {@code CONSENSO_FOUNDING} stands in for a flag of the node
+     * @throws IllegalArgumentException if the source is invalid or unavailable here, or another flag contradicts it
      */
     public Optional<Settings> settings(NettyOptions network) {
-        NodeVariables.requireNoneIgnored(command, System.getenv());
+        NodeVariables.warnOfIgnored(command, System.getenv());
         if (source == null) {
             require(!noFounding, "--no-founding needs --members");
             return Optional.empty();

@@ -68,7 +68,7 @@ public class LocalProcess {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        // A node refuses a variable that its flags contradict.
+        // A node warns of a variable that its flags contradict.
         builder.environment().keySet().removeIf(name -> name.startsWith("CONSENSO_"));
         builder.environment().put(PARENT, Long.toString(ProcessHandle.current().pid()));
         builder.environment().putAll(environment);

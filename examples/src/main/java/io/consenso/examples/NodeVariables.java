@@ -15,8 +15,8 @@ import picocli.CommandLine.ParseResult;
 final class NodeVariables {
     private NodeVariables() {}
 
-    /** Throws {@link IllegalArgumentException} if a variable is named like a flag, and the flags say something else. */
-    static void requireNoneIgnored(CommandSpec node, Map<String, String> environment) {
+    /** Prints a warning if a variable is named like a flag, and the flags say something else. */
+    static void warnOfIgnored(CommandSpec node, Map<String, String> environment) {
         ParseResult parsed = node.commandLine().getParseResult();
         for (OptionSpec flag : node.options()) {
             // CONSENSO_TLS belongs to the consenso command, which may run in the same shell.
@@ -29,8 +29,10 @@ final class NodeVariables {
                         && !value.isBlank()
                         && !parsed.hasMatchedOption(flag)
                         && !agrees(flag, variable, value.strip(), parsed.expandedArgs())) {
-                    throw new IllegalArgumentException(
-                            variable + " has no effect, because a node reads only flags; use " + flag.longestName());
+                    node.commandLine()
+                            .getErr()
+                            .println(variable + " has no effect, because a node reads only flags; use "
+                                    + flag.longestName());
                 }
             });
         }

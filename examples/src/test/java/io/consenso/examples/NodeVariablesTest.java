@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,10 +23,8 @@ class NodeVariablesTest {
             CONSENSO_ENGINE,             paxos, --engine
             CONSENSO_ELECTION_TIMEOUT,   2s,    --election-timeout-ms
             """)
-    void aVariableInPlaceOfAFlagIsRefused(String variable, String value, String flag) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> check(variable, value, "--peers=a=one:1"))
-                .withMessageContainingAll(variable, "use " + flag);
+    void aVariableInPlaceOfAFlagCausesAWarning(String variable, String value, String flag) {
+        assertThat(warnings(variable, value, "--peers=a=one:1")).contains(variable, "use " + flag);
     }
 
     @ParameterizedTest
@@ -41,10 +40,10 @@ class NodeVariablesTest {
             CONSENSO_MEMBERS_PORT, 7000,    --peers=a=one:1
             """)
     void aVariableThatIsPassedOnOrBelongsToOthersIsAccepted(String variable, String value, String argument) {
-        assertThatCode(() -> check(variable, value, argument)).doesNotThrowAnyException();
+        assertThat(warnings(variable, value, argument)).isEmpty();
     }
 
-    private static void check(String variable, String value, String argument) {
+    private static String warnings(String variable, String value, String argument) {
         CommandSpec node = CommandSpec.create()
                 .mixinStandardHelpOptions(true)
                 .addMixin("autopilot", CommandSpec.forAnnotatedObject(new AutopilotFlags()))
@@ -57,7 +56,9 @@ class NodeVariablesTest {
                         .type(String.class)
                         .defaultValue("raft")
                         .build());
-        new CommandLine(node).parseArgs(argument);
-        NodeVariables.requireNoneIgnored(node, Map.of(variable, value));
+        StringWriter output = new StringWriter();
+        new CommandLine(node).setErr(new PrintWriter(output, true)).parseArgs(argument);
+        NodeVariables.warnOfIgnored(node, Map.of(variable, value));
+        return output.toString();
     }
 }
