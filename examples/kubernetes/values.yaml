@@ -24,12 +24,13 @@ partitions:
 # Whether empty pods may found a new, empty group. Set it to false after the first install.
 founding: true
 
-# How long a pod that an upgrade replaces keeps running while the majority needs it. 0 turns this protection off.
-# The wait is part of the grace period, so Kubernetes takes just as long to kill a deleted pod that hangs. Deleting the
-# namespace can take half of that time; when its pods are gone, `kubectl annotate namespace NAME retry=1` makes
-# Kubernetes finish. The hook relies on the readiness of the pods, which lags behind the loss of a machine. It stops
-# waiting if the API server refuses its token. A new value applies only to new pods.
-rolloutWaitSeconds: 86400
+# How long an upgrade waits until the majority can spare a pod, and how long a pod that a rollout has deleted keeps
+# running while the majority needs it. 0 turns both off. The wait is part of the grace period, so keep it short: a node
+# autoscaler such as Karpenter ignores the disruption budget once the grace period no longer fits before the deadline of
+# a drain. Kubernetes also takes that long to kill a deleted pod that hangs, and half as long to delete the namespace.
+# Both waits rely on the readiness of the pods, which lags behind the loss of a machine. They end if the API server
+# refuses their token. A running pod keeps the value that it was started with.
+rolloutWaitSeconds: 300
 
 # raft or paxos. A group keeps its engine.
 engine: raft
@@ -104,7 +105,7 @@ offline:
   # For a restore of partitions that do not fit on one volume: those for this one, such as "0-31". Empty for all.
   only: ""
 
-# The resources of the backups and of the offline job.
+# The resources of the backups and of the other jobs.
 jobResources:
   requests: {cpu: 100m, memory: 512Mi}
 

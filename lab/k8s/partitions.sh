@@ -58,7 +58,7 @@ upgrades_while_down() {
   take_down
   refused "Make $app-0 ready before you lower" upgrade --set replicas=3
   eventually 30 refuses_eviction "$app-1"
-  upgrade --set "podAnnotations.rollout=r$RANDOM"
+  upgrade --no-hooks --set "podAnnotations.rollout=r$RANDOM"
   eventually 60 prints "delays its stop: partitions may need it" kubectl logs "$app-5"
   sleep 5
   [[ $(processes "$app"-{1..5}) == "$before" ]] || fail "a pod has stopped although partitions need it"

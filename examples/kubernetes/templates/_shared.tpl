@@ -16,7 +16,15 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{/* With --reuse-values, a release gets no default from a newer values.yaml. */}}
 {{- define "consenso.rolloutWait" -}}
-{{ hasKey .Values "rolloutWaitSeconds" | ternary .Values.rolloutWaitSeconds 86400 | list "rolloutWaitSeconds" | include "consenso.seconds" }}
+{{ hasKey .Values "rolloutWaitSeconds" | ternary .Values.rolloutWaitSeconds 300 | list "rolloutWaitSeconds" | include "consenso.seconds" }}
+{{- end }}
+
+{{- define "consenso.guard" -}}
+java -XX:SharedArchiveFile=/app/app.jsa -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx32m -cp /app/app.jar io.consenso.kubernetes.RolloutGuard
+{{- end }}
+
+{{- define "consenso.podTemplateHash" -}}
+{{ (include (print .Template.BasePath "/statefulset.yaml") . | fromYaml).spec.template | toJson | sha256sum }}
 {{- end }}
 
 {{/* Gives the values of the partitions as JSON, with their defaults and in plain spellings. */}}

@@ -32,25 +32,3 @@
     {{- fail (printf "offline.action is %s, but the group has pods. Set offline.action=none, or first stop the group and wait until its pods are gone" $offline.action) }}
   {{- end }}
 {{- end }}
-{{- /* A pod without the hook preStop cannot wait for the majority. The rollout waits only for pods with higher ordinals. */}}
-{{- $running := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name) | int }}
-{{- if and .Values.replicas (int (include "consenso.rolloutWait" .)) }}
-  {{- $down := list }}
-  {{- $exposed := "" }}
-  {{- range until $running }}
-    {{- $name := printf "%s-%d" $.Release.Name . }}
-    {{- $pod := lookup "v1" "Pod" $.Release.Namespace $name }}
-    {{- $isReady := false }}
-    {{- range dig "status" "conditions" list $pod }}
-      {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}
-    {{- end }}
-    {{- if or (not $isReady) (dig "metadata" "deletionTimestamp" "" $pod) }}
-      {{- $down = append $down $name }}
-    {{- else if and $down (not (dig "lifecycle" "preStop" "" (first $pod.spec.containers))) }}
-      {{- $exposed = $name }}
-    {{- end }}
-  {{- end }}
-  {{- if and $exposed (or $isPartitioned (eq (sub $running (len $down)) (add1 (div $running 2)))) }}
-    {{- fail (printf "this upgrade would stop %s, which the majority needs. First make %s ready. To accept the outage, set rolloutWaitSeconds=0" $exposed (join " or " $down)) }}
-  {{- end }}
-{{- end }}

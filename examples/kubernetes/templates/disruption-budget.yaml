@@ -4,6 +4,8 @@ kind: PodDisruptionBudget
 metadata:
   name: {{ .Release.Name }}
   labels: {{- include "consenso.labels" . | nindent 4 }}
+  # Tells the next upgrade whether it replaces the pods.
+  annotations: {consenso.io/pod-template: {{ include "consenso.podTemplateHash" . | quote }}}
 spec:
   maxUnavailable: 1
   selector:

@@ -131,8 +131,7 @@ spec:
                   - -c
                   - >-
                     unset JDK_JAVA_OPTIONS;
-                    java -XX:SharedArchiveFile=/app/app.jsa -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx32m
-                    -cp /app/app.jar io.consenso.kubernetes.RolloutGuard "$POD"{{ if $partitions.count }} --partitions{{ end }} 2>&1 | cat >> /proc/1/fd/1
+                    {{ include "consenso.guard" . }} "$POD"{{ if $partitions.count }} --partitions{{ end }} 2>&1 | cat >> /proc/1/fd/1
           {{- end }}
           # A large state may take minutes to load. A process that hangs does not get the grace period of a rollout.
           startupProbe:

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -14,7 +15,8 @@ import java.util.stream.IntStream;
  * grace period of the pod bounds the wait. Any two pods may share a partition, so with partitions it waits for all others.
  *
  * <p>With {@code podManagementPolicy: Parallel}, the controller deletes the highest outdated pod without a look at the
- * lower ones, and without asking the disruption budget.
+ * lower ones, and without asking the disruption budget. So before an upgrade, a job of the chart waits here until the
+ * rollout would delete no such pod.
  */
 final class RolloutGuard {
     /** Longer than an election, and than the stop of a pod that does not wait. */
@@ -35,12 +37,36 @@ final class RolloutGuard {
         neededAtNanos = nowNanos;
     }
 
-    /** Returns when the pod may stop. The arguments are its name, and {@code --partitions} if it has some. */
+    /**
+     * Returns when a pod may stop, or when a rollout may begin. The arguments are the name of the pod, or {@code --await}
+     * and the name of the StatefulSet. With partitions, {@code --partitions} follows.
+     */
     public static void main(String[] args) throws IOException, InterruptedException {
+        boolean hasPartitions = List.of(args).contains("--partitions");
+        if (args[0].equals("--await")) {
+            await(
+                    args[1],
+                    "the upgrade waits: ",
+                    rollout -> reasonNotToBegin(rollout, hasPartitions),
+                    failure -> Optional.of(ForeignText.reason(failure)));
+            return;
+        }
         int hyphen = args[0].lastIndexOf('-');
-        String name = args[0].substring(0, hyphen);
         int ordinal = Integer.parseInt(args[0].substring(hyphen + 1));
-        RolloutGuard guard = new RolloutGuard(ordinal, List.of(args).contains("--partitions"), System.nanoTime());
+        RolloutGuard guard = new RolloutGuard(ordinal, hasPartitions, System.nanoTime());
+        await(
+                args[0].substring(0, hyphen),
+                args[0] + " delays its stop: ",
+                rollout -> guard.reasonToWait(rollout, System.nanoTime()),
+                failure -> guard.reasonToWait(failure, System.nanoTime()));
+    }
+
+    private static void await(
+            String name,
+            String prefix,
+            Function<Rollout, Optional<String>> onState,
+            Function<IOException, Optional<String>> onFailure)
+            throws IOException, InterruptedException {
         ServiceAccount account = new ServiceAccount(StatefulSetMembers.SERVICE_ACCOUNT);
         String namespace = account.namespace();
         ApiClient api = new ApiClient(
@@ -52,18 +78,34 @@ final class RolloutGuard {
         while (true) {
             Optional<String> reason;
             try {
-                reason = guard.reasonToWait(Rollout.read(api::get, namespace, name), System.nanoTime());
+                reason = onState.apply(Rollout.read(api::get, namespace, name));
             } catch (IOException e) {
-                reason = guard.reasonToWait(e, System.nanoTime());
+                reason = onFailure.apply(e);
             }
             if (reason.isEmpty()) {
                 return;
             } else if (!reason.get().equals(printed)) {
                 printed = reason.get();
-                System.out.println(args[0] + " delays its stop: " + printed);
+                System.out.println(prefix + printed);
             }
             Thread.sleep(INTERVAL_MILLIS);
         }
+    }
+
+    /** Returns empty if a rollout may begin. It waits by itself for the pods above the one that it replaces. */
+    static Optional<String> reasonNotToBegin(Rollout rollout, boolean hasPartitions) {
+        List<Rollout.Pod> pods = rollout.pods();
+        List<Integer> missing = missing(pods).boxed().toList();
+        int staying = pods.size() - missing.size();
+        boolean isExposed = !missing.isEmpty() && missing.get(0) < staying;
+        return isExposed && (hasPartitions || staying == pods.size() / 2 + 1)
+                ? Optional.of("the group can spare no pod while those with the ordinals " + missing + " are not ready")
+                : Optional.empty();
+    }
+
+    private static IntStream missing(List<Rollout.Pod> pods) {
+        return IntStream.range(0, pods.size())
+                .filter(i -> !pods.get(i).isReady() || pods.get(i).isTerminating());
     }
 
     /** Returns empty if the pod may stop. */
@@ -72,11 +114,7 @@ final class RolloutGuard {
         if (ordinal >= pods.size()) {
             return Optional.empty();
         }
-        List<Integer> missing = IntStream.range(0, pods.size())
-                .filter(i ->
-                        i != ordinal && (!pods.get(i).isReady() || pods.get(i).isTerminating()))
-                .boxed()
-                .toList();
+        List<Integer> missing = missing(pods).filter(i -> i != ordinal).boxed().toList();
         int majority = pods.size() / 2 + 1;
         int staying = pods.size() - 1 - missing.size();
         if (missing.isEmpty() || (!hasPartitions && staying >= majority)) {

@@ -129,6 +129,28 @@ class RolloutGuardTest {
         assertThat(guard.reasonToWait(silence, SETTLE_NANOS)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            rrr,    false, false
+            drr,    true,  true
+            r-r,    true,  true
+            Rrr,    true,  true
+            rrd,    false, false
+            ddr,    false, true
+            drrrr,  false, true
+            drdrr,  true,  true
+            rrrdd,  false, false
+            ddd,    false, false
+            '',     false, false
+            """)
+    void anUpgradeWaitsIfItsRolloutWouldStopANeededPod(String pods, boolean ofGroup, boolean ofPartitions)
+            throws IOException {
+        Rollout rollout = rollout("old", pods);
+
+        assertThat(RolloutGuard.reasonNotToBegin(rollout, false).isPresent()).isEqualTo(ofGroup);
+        assertThat(RolloutGuard.reasonNotToBegin(rollout, true).isPresent()).isEqualTo(ofPartitions);
+    }
+
     private static RolloutGuard holding(int ordinal, String pods) throws IOException {
         RolloutGuard guard = new RolloutGuard(ordinal, false, 0);
         assertThat(guard.reasonToWait(rollout("new", pods), 0)).isPresent();
