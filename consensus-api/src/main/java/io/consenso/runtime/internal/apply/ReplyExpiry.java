@@ -15,14 +15,12 @@ final class ReplyExpiry {
     private final Host.Lane lane;
     private final ReplyMemory memory;
     private final Sessions sessions;
-    private final AppliedPosition position;
     private boolean isArmed;
 
     ReplyExpiry(Host.Lane lane, ReplyMemory memory, Sessions sessions, AppliedPosition position) {
         this.lane = lane;
         this.memory = memory;
         this.sessions = sessions;
-        this.position = position;
     }
 
     /** Starts the timer if the replies are large, unless it is running. */
@@ -31,10 +29,10 @@ final class ReplyExpiry {
             return;
         }
         isArmed = true;
-        long index = position.index();
+        long attempts = memory.attempts();
         lane.after(TimeUnit.MILLISECONDS.toNanos(Sessions.REPLY_MILLIS_MAX), () -> {
             isArmed = false;
-            if (position.index() == index) {
+            if (memory.attempts() == attempts) {
                 sessions.forgetReplies();
             }
             arm();

@@ -15,6 +15,7 @@ public final class ReplyMemory {
     private final MemoryBudget.Account account;
     private long usedBytes;
     private long grantedBytes;
+    private long attempts;
 
     public ReplyMemory(MemoryBudget.Account account) {
         this.account = account;
@@ -22,6 +23,7 @@ public final class ReplyMemory {
 
     /** Counts these bytes. Returns false if the group or the node has no room for them. */
     boolean tryAdd(long bytes) {
+        attempts++;
         long after = usedBytes + bytes;
         if (after > grantedBytes) {
             if (after > BYTES_MAX || !account.tryAcquire(roundUp(after) - grantedBytes)) {
@@ -40,6 +42,11 @@ public final class ReplyMemory {
 
     void remove(long bytes) {
         usedBytes -= bytes;
+    }
+
+    /** Returns a number that rises with each new reply. An entry without commands, such as a seal, leaves it unchanged. */
+    public long attempts() {
+        return attempts;
     }
 
     /** Returns whether the replies take memory that other groups may need. */
