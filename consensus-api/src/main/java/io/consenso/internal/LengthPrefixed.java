@@ -41,7 +41,7 @@ public final class LengthPrefixed {
         long length = 0;
         for (int shift = 0; ; shift += 7) {
             if (position >= bytes.length() || shift > 28) {
-                throw new MalformedFrameException("the length of a value is incomplete");
+                throw new MalformedFrameException("the length of a value is incomplete: its varint does not end");
             }
             byte b = bytes.get(position++);
             length |= (b & 0x7fL) << shift;

@@ -47,6 +47,10 @@ public record HeaderedFrame(Bytes header, Bytes payloads) {
     /** Splits a frame into header and payloads. Both share the array of the frame. */
     public static HeaderedFrame decode(Bytes frame) throws MalformedFrameException {
         LengthPrefixed reader = new LengthPrefixed(frame);
-        return new HeaderedFrame(reader.next(), reader.rest());
+        try {
+            return new HeaderedFrame(reader.next(), reader.rest());
+        } catch (MalformedFrameException e) {
+            throw new MalformedFrameException("the length of the header is invalid, because " + e.getMessage(), e);
+        }
     }
 }

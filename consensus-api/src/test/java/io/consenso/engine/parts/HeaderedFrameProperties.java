@@ -64,7 +64,7 @@ class HeaderedFrameProperties {
     void invalidHeaderLengthIsMalformed() {
         byte more = (byte) 0xff;
         assertThatThrownBy(() -> HeaderedFrame.decode(Bytes.EMPTY))
-                .hasMessageContaining("the length of a value is incomplete");
+                .hasMessageContainingAll("the length of the header is invalid", "its varint does not end");
         assertThatThrownBy(() -> HeaderedFrame.decode(Bytes.of(more, more)))
                 .hasMessageContaining("the length of a value is incomplete");
         assertThatThrownBy(() -> HeaderedFrame.decode(Bytes.of(more, more, more, more, more, (byte) 0)))

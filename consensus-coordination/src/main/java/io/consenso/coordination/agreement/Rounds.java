@@ -108,7 +108,8 @@ public record Rounds(Duration delayMax, Duration processingMax, double driftMax,
     public Duration length(int rounds) {
         double drifting = (2.0 * rounds - 1) * driftMax;
         if (drifting >= 1) {
-            throw new IllegalArgumentException("a drift of " + driftMax + " is too large for " + rounds + " rounds");
+            throw new IllegalArgumentException(
+                    "a drift of " + driftMax + " is too large for " + rounds + " rounds: no round is long enough");
         }
         double nanos = skewNanos() + delayMax.toNanos() + 2.0 * processingMax.toNanos();
         return Duration.ofNanos((long) Math.ceil(nanos / (1 - drifting)));

@@ -47,6 +47,6 @@ class RoundsTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> EXACT.withDriftMax(0.4).length(2))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("is too large for");
+                .hasMessageContaining("is too large for 2 rounds: no round is long enough");
     }
 }

@@ -89,7 +89,11 @@ public final class Tls {
                 log.info("tls loaded", "new connections use the changed TLS " + kind);
             }
         } catch (IOException e) {
-            log.warn("tls", e.getMessage() + "; the previous " + kind + " stay in use");
+            // The warning names only the file that does not fit, because the path of the certificate cannot change.
+            String inUse = files.own().map(own -> " in " + own.certificate()).orElse("");
+            log.warn(
+                    "tls",
+                    String.valueOf(e.getMessage()).replace(inUse, "") + "; the previous " + kind + " stay in use");
         }
     }
 

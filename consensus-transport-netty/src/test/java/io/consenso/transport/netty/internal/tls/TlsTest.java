@@ -273,7 +273,7 @@ class TlsTest {
         start(A);
         Path other = Files.writeString(directory.resolve("key"), authority.getPrivateKeyPEM());
         Files.move(other, directory.resolve("a/tls.key"), StandardCopyOption.ATOMIC_MOVE);
-        awaitWarning("a", "tls.key: the key does not belong to the certificate");
+        awaitWarning("a", "tls.key: the key does not belong to the certificate; the previous files stay in use");
 
         start(B);
         assertExchange(A, B);
