@@ -84,11 +84,12 @@ public interface Engine<M> {
     /**
      * Changes the members of the group. Ignored if this replica does not lead, if it is handing over, or if {@link
      * MembershipChange#refusal} returns a reason. As soon as the change has begun, {@link Progress#membership()}
-     * contains it. The engine then completes it without further calls, even if the leader changes.
+     * contains it. The engine then completes it without further calls, even if the leader changes. By default,
+     * ignores every request, so that each change fails at its timeout.
      *
      * @param requested derived from {@link Progress#membership()}
      */
-    void changeMembership(Membership requested);
+    default void changeMembership(Membership requested) {}
 
     /** Reports that a peer's process has probably ended. This may be wrong. */
     void disconnected(PeerId peer);
@@ -132,9 +133,10 @@ public interface Engine<M> {
 
     /**
      * Reports that a snapshot cannot be fetched, because the peer has deleted it or did not answer several requests.
-     * The engine may request it again. Until this method is called, the fetch is still in progress.
+     * The engine may request it again. Until this method is called, the fetch is still in progress. By default,
+     * does nothing, which suits an engine that replaces {@link Progress#fetch()} by itself.
      */
-    void fetchFailed(Progress.Fetch fetch);
+    default void fetchFailed(Progress.Fetch fetch) {}
 
     /**
      * Returns what the runtime must do now, based on all inputs since the last call. While nothing in {@link

@@ -133,9 +133,12 @@ public interface EngineFactory<M> {
      * Returns the entries that the receiver of this message may write to its log. If too many bytes wait for the
      * receiver's disk, the runtime drops messages that contain entries, as if the network had lost them. It always
      * delivers messages without entries. Votes, heartbeats and replies should therefore contain none, unless the engine
-     * requests further entries only after it has stored the last ones.
+     * requests further entries only after it has stored the last ones. By default, returns none; the
+     * runtime then drops no message, and the engine itself must bound what waits for a slow disk.
      */
-    List<Entry> entries(M message);
+    default List<Entry> entries(M message) {
+        return List.of();
+    }
 
     /**
      * Returns the entries that {@link #entries} leaves out because the receiver has requested them. The runtime drops
@@ -167,8 +170,11 @@ public interface EngineFactory<M> {
 
     /**
      * Returns the maximum length of a message in bytes, if no entry has a payload longer than {@code payloadBytesMax}.
+     * By default, that of a message with one such entry.
      */
-    long messageBytesMax(long payloadBytesMax);
+    default long messageBytesMax(long payloadBytesMax) {
+        return payloadBytesMax;
+    }
 
     /**
      * The initial state of an engine.

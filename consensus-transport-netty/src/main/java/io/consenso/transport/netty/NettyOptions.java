@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Addresses, timeouts and limits of a {@link NettyTransport}. */
 public final class NettyOptions {
@@ -252,6 +253,40 @@ public final class NettyOptions {
     @Deprecated
     public NettyOptions withThreads(int count) {
         return toBuilder().threads(count).build();
+    }
+
+    /** Returns whether all settings are equal. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NettyOptions that && settings().equals(that.settings());
+    }
+
+    @Override
+    public int hashCode() {
+        return settings().hashCode();
+    }
+
+    private List<Object> settings() {
+        return List.of(
+                set.self,
+                set.peers,
+                set.listen,
+                set.cluster,
+                set.acceptsUnknownPeers,
+                set.frameBytesMax,
+                set.outboundBytesMax,
+                set.handshakeTimeout,
+                set.reconnectMin,
+                set.reconnectMax,
+                set.idleTimeout,
+                set.threads,
+                set.polling,
+                set.isPollingSet,
+                set.isClient,
+                set.tls,
+                set.tlsKeys,
+                set.tlsPassword,
+                set.resolver);
     }
 
     /** Collects settings. Each one that is not set keeps its default. */

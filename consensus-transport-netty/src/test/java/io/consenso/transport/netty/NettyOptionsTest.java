@@ -32,6 +32,14 @@ class NettyOptionsTest {
     }
 
     @Test
+    void optionsWithTheSameSettingsAreEqual() {
+        assertThat(DEFAULTS.toBuilder().build())
+                .isEqualTo(DEFAULTS)
+                .hasSameHashCodeAs(DEFAULTS)
+                .isNotEqualTo(DEFAULTS.toBuilder().threads(2).build());
+    }
+
+    @Test
     void eachMethodOfTheBuilderChangesOneSetting() {
         InetSocketAddress there = InetSocketAddress.createUnresolved("there", 2);
         NettyOptions changed = DEFAULTS.toBuilder()
