@@ -28,6 +28,7 @@ abstract class MessagePassingElection<M> implements Election {
     private final ProcessRunner<M, Announcing> runner;
     private final Map<Object, CompletableFuture<Void>> steppingDown = new ConcurrentHashMap<>();
     private volatile Optional<Leadership> current = Optional.empty();
+    private volatile Optional<Leadership> latest = Optional.empty();
     private volatile boolean ended;
 
     /** Starts the process. */
@@ -80,6 +81,7 @@ abstract class MessagePassingElection<M> implements Election {
     private void end() {
         ended = true;
         process.announce(Optional.empty());
+        process.publish();
         steppingDown.forEach(this::complete);
     }
 
@@ -94,23 +96,33 @@ abstract class MessagePassingElection<M> implements Election {
 
         List<Send<M>> listen(ElectionListener listener) {
             listeners.add(listener);
-            Optional<Leadership> now = current;
+            Optional<Leadership> now = latest;
             callbacks.tellUrgently(listener, added -> added.onLeader(now));
             return List.of();
         }
 
         void announce(Optional<Leadership> now) {
-            if (!now.equals(current)) {
-                boolean hasLed =
-                        current.filter(known -> known.leader().equals(self)).isPresent();
-                current = now;
-                if (hasLed) {
-                    // Before the messages that let another process lead.
-                    callbacks.tellAndWait(listeners, listener -> listener.onLeader(now));
-                } else {
-                    listeners.forEach(each -> callbacks.tellUrgently(each, listener -> listener.onLeader(now)));
-                }
+            if (now.equals(latest)) {
+                return;
             }
+            boolean hasLed = latest.filter(known -> known.leader().equals(self)).isPresent();
+            latest = now;
+            if (hasLed || listeners.isEmpty()) {
+                publish();
+                // Before the messages that let another process lead.
+                callbacks.tellAndWait(listeners, listener -> listener.onLeader(now));
+                return;
+            }
+            // Other changes show when the listeners hear of them, or would if they did not block.
+            listeners.forEach(each -> callbacks.tellUrgently(each, listener -> {
+                publish();
+                listener.onLeader(now);
+            }));
+            callbacks.tellUrgently(this, Announcing::publish);
+        }
+
+        synchronized void publish() {
+            current = latest;
         }
 
         private List<Send<M>> announcing(List<Send<M>> sends) {

@@ -112,7 +112,6 @@ class RingElectionTest extends ElectionContract {
         assertThat(heard).containsExactly(Optional.of(first));
         ring.group.crash(ring.peer(3));
         Leadership second = ring.awaitAgreed(LIMIT);
-        ring.simulation.run(Duration.ofMillis(1));
         assertThat(heard).containsExactly(Optional.of(first), Optional.empty(), Optional.of(second));
     }
 
