@@ -28,18 +28,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Calls listeners and completes futures, one at a time and in order. If a call has waited for 100 ms, the slow calls before
- * it keep their lanes, and the others continue on a new one. The calls of one listener never overlap and keep their order.
+ * Calls listeners and completes futures, one at a time and in order. A single call that holds up others for 100 ms
+ * keeps its lane, and the others continue on a new one. The calls of one listener never overlap and keep their order.
  *
- * <p>A backlog of short calls stays in order. After 100 ms, urgent calls pass it, then failures, and futures without callbacks
- * complete on a few spare lanes. At most 256 calls block. Then urgent calls get spare lanes too. Thread-safe.
+ * <p>A backlog of quicker calls stays in order. After 100 ms, urgent calls go first, then failures, and futures without
+ * callbacks complete on a few spare lanes. At most 256 calls block. Then urgent calls get spare lanes too. Thread-safe.
  */
 public final class CallbackLanes {
     private static final Logger LOG = ForeignText.logger(CallbackLanes.class);
     private static final long WAIT_NANOS_MAX = Duration.ofMillis(100).toNanos();
-    private static final long SLOW_NANOS = Duration.ofMillis(2).toNanos();
     private static final long PASS_NANOS = Duration.ofMillis(50).toNanos();
-    private static final int SEEN_MAX = 1_000;
+
+    /** A call is timed in steps, and no step counts for more than this. So a pause of the process makes no call slow. */
+    private static final long STEP_NANOS = Duration.ofMillis(10).toNanos();
+
+    private static final long SLOW_NANOS_MIN = Duration.ofMillis(4).toNanos();
     private static final long CLOSE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
     private final String name;
@@ -67,11 +70,8 @@ public final class CallbackLanes {
     /** The listeners that have a lane of their own, with their further calls. */
     private final IdentityHashMap<Object, ArrayDeque<Call>> apart = new IdentityHashMap<>();
 
-    /** The listeners that checks have found running since calls began to wait too long. */
-    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-
-    /** Those that were found twice. Their calls stay off the shared lane until the others have caught up. */
-    private final Set<Object> slow = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** When a call is slow. Halved by each one that is, until a call returns, so that calls that block do not add up. */
+    private long slowNanos = WAIT_NANOS_MAX;
 
     private Host.Lane shared;
     private @Nullable Call current;
@@ -95,6 +95,8 @@ public final class CallbackLanes {
         private final long addedNanos;
         private volatile @Nullable Thread thread;
         private long beganNanos;
+        private long checkedNanos;
+        private long ranNanos;
         private boolean isLogged;
 
         Call(Object listener, Runnable task, Priority priority, long addedNanos) {
@@ -130,7 +132,7 @@ public final class CallbackLanes {
         add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), Priority.NONE);
     }
 
-    /** Like {@link #tell}, but after 100 ms the call passes all others. Use it for all events of a listener, or for none. */
+    /** Like {@link #tell}, but after 100 ms the call passes those of other listeners. */
     public <L> void tellUrgently(L listener, Consumer<L> event) {
         add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), Priority.URGENT);
     }
@@ -238,9 +240,6 @@ public final class CallbackLanes {
             ArrayDeque<Call> behind = apart.get(next.listener);
             if (behind != null) {
                 behind.add(next);
-            } else if (slow.contains(next.listener) && hasFreeLane()) {
-                ownLanes++;
-                startApart(next, newLane());
             } else {
                 current = next;
                 start(next, shared);
@@ -248,26 +247,31 @@ public final class CallbackLanes {
         }
         if (!isCheckingWaits && !waiting.isEmpty()) {
             isCheckingWaits = true;
-            long pauseNanos = isAtLimit ? PASS_NANOS : SLOW_NANOS;
-            control.after(Math.max(pauseNanos, WAIT_NANOS_MAX - longestWaitNanos()), this::checkWaits);
+            control.after(isAtLimit ? PASS_NANOS : Math.min(STEP_NANOS, allowedNanos()), this::checkWaits);
         }
     }
 
-    private boolean hasFreeLane() {
-        return ownLanes + 1 < CallbackLog.BLOCKED_MAX;
+    /** Returns how long the current call may run. Other urgent calls must not hold up an urgent one for long. */
+    private long allowedNanos() {
+        return hasWaited(waitingUrgent, 2 * WAIT_NANOS_MAX) ? SLOW_NANOS_MIN : slowNanos;
     }
 
+    @SuppressWarnings("ReferenceEquality") // listeners are told apart by identity
     private Call takeNext() {
-        Call next = isLate(waitingUrgent.peek())
+        Call due = hasWaited(waitingUrgent, WAIT_NANOS_MAX)
                 ? waitingUrgent.element()
-                : isLate(waitingFailures.peek()) ? waitingFailures.element() : waiting.element();
+                : hasWaited(waitingFailures, WAIT_NANOS_MAX) ? waitingFailures.element() : waiting.element();
+        Call next = waiting.stream()
+                .filter(call -> call.listener == due.listener)
+                .findFirst()
+                .orElseThrow();
         waiting.remove(next);
         leavePriority(next);
         return next;
     }
 
-    private boolean isLate(@Nullable Call call) {
-        return call != null && host.nanoTime() - call.addedNanos >= WAIT_NANOS_MAX;
+    private boolean hasWaited(ArrayDeque<Call> calls, long nanos) {
+        return !calls.isEmpty() && host.nanoTime() - calls.element().addedNanos >= nanos;
     }
 
     private void leavePriority(Call call) {
@@ -278,10 +282,6 @@ public final class CallbackLanes {
 
     private ArrayDeque<Call> queueOf(Priority priority) {
         return priority == Priority.URGENT ? waitingUrgent : waitingFailures;
-    }
-
-    private long longestWaitNanos() {
-        return waiting.isEmpty() ? 0 : host.nanoTime() - waiting.element().addedNanos;
     }
 
     private void startApart(Call call, Executor lane) {
@@ -295,6 +295,7 @@ public final class CallbackLanes {
 
     private void start(Call call, Executor lane) {
         call.beganNanos = host.nanoTime();
+        call.checkedNanos = call.beganNanos;
         running.add(call);
         checkBlocksLater();
         lane.execute(() -> {
@@ -315,60 +316,75 @@ public final class CallbackLanes {
         ArrayDeque<Call> behind = apart.get(call.listener);
         if (behind == null) {
             current = null;
-            isAtLimit = false;
-            proceed();
+            resume();
+        } else if (lane instanceof Host.Lane own) {
+            apart.remove(call.listener);
+            ownLanes--;
+            own.execute(own::close);
+            behind.descendingIterator().forEachRemaining(this::putBack);
+            resume();
         } else if (behind.isEmpty()) {
             apart.remove(call.listener);
-            if (lane instanceof Host.Lane own) {
-                ownLanes--;
-                isAtLimit = false;
-                own.execute(own::close);
-            }
         } else {
             start(behind.remove(), lane);
         }
         endUse();
     }
 
-    /**
-     * A listener is slow if two checks find it running, in one call or in many short ones. One would also find it after a
-     * pause of the whole process.
-     */
-    private void checkWaits() {
-        isCheckingWaits = false;
-        Call call = current;
-        boolean isLate = longestWaitNanos() >= WAIT_NANOS_MAX;
-        if (call != null && (isAtLimit || (isLate && call.thread != null && !seen.add(call.listener)))) {
-            isAtLimit = !hasFreeLane();
-            if (isAtLimit) {
-                log.limitReached(host.nanoTime());
-            } else {
-                slow.add(call.listener);
-                apart.put(call.listener, new ArrayDeque<>());
-                ownLanes++;
-                shared = newLane();
-                current = null;
-            }
-        }
-        if (current != null && (isAtLimit || (isLate && host.nanoTime() >= passAtNanos))) {
-            pass(current);
-        }
-        proceed();
-        if (!isLate || waiting.isEmpty() || seen.size() > SEEN_MAX) {
-            seen.clear();
-            slow.clear();
+    private void putBack(Call call) {
+        waiting.addFirst(call);
+        if (call.priority != Priority.NONE) {
+            queueOf(call.priority).addFirst(call);
         }
     }
 
-    /** Moves futures without callbacks to spare lanes, and at the limit also the urgent calls. */
+    private void resume() {
+        isAtLimit = false;
+        slowNanos = WAIT_NANOS_MAX;
+        proceed();
+    }
+
+    private void checkWaits() {
+        isCheckingWaits = false;
+        Call call = current;
+        if (call != null && call.thread != null) {
+            long nowNanos = host.nanoTime();
+            call.ranNanos += Math.min(nowNanos - call.checkedNanos, STEP_NANOS);
+            call.checkedNanos = nowNanos;
+            if (call.ranNanos >= allowedNanos() && !waiting.isEmpty()) {
+                moveAside(call);
+            }
+        }
+        if (current != null && (isAtLimit || (hasWaited(waiting, WAIT_NANOS_MAX) && host.nanoTime() >= passAtNanos))) {
+            pass(current);
+        }
+        proceed();
+    }
+
+    private void moveAside(Call call) {
+        isAtLimit = ownLanes + 1 >= CallbackLog.BLOCKED_MAX;
+        if (isAtLimit) {
+            log.limitReached(host.nanoTime());
+        } else {
+            apart.put(call.listener, new ArrayDeque<>());
+            ownLanes++;
+            shared = newLane();
+            current = null;
+            slowNanos = Math.max(SLOW_NANOS_MIN, slowNanos / 2);
+        }
+    }
+
+    /** Moves futures without callbacks to spare lanes, and at the limit also the listeners that have urgent calls. */
     @SuppressWarnings("ReferenceEquality") // listeners are told apart by identity
     private void pass(Call blocking) {
         passAtNanos = host.nanoTime() + PASS_NANOS;
+        Set<Object> urgent = Collections.newSetFromMap(new IdentityHashMap<>());
+        waitingUrgent.forEach(call -> urgent.add(call.listener));
         for (int left = waiting.size(); left > 0; left--) {
             Call call = waiting.remove();
             boolean isHarmless =
                     call.listener instanceof CompletableFuture<?> future && !RequestFuture.mayBlock(future);
-            if (call.listener != blocking.listener && (isHarmless || (isAtLimit && call.priority == Priority.URGENT))) {
+            if (call.listener != blocking.listener && (isHarmless || (isAtLimit && urgent.contains(call.listener)))) {
                 leavePriority(call);
                 startApart(call, isHarmless ? spareForFutures : spareForUrgent);
             } else {

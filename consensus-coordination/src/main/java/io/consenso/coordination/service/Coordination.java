@@ -41,10 +41,11 @@ import java.util.concurrent.CompletableFuture;
  * its grants, and its waiting requests fail. It then ends, unless its remote client follows new histories. In that case it
  * asks for grants again after a lease and a quarter, so that the holders of the former history have stopped.
  *
- * <p>Thread-safe. Futures complete and listeners are called one at a time, and never delay a keep-alive. If one of them
- * holds up others for 100 ms, those continue on another thread. The calls of one listener stay in order. While 256
- * of them block, new requests fail with {@code Overloaded}. While the answers that wait for callbacks fill a twelfth of the
- * heap, further reads wait for room, and later requests may pass them. A read that finds none within the {@code
+ * <p>Thread-safe. Futures complete and listeners are called one at a time and in order, and never delay a keep-alive.
+ * If a single call holds up others for 100 ms, those continue on another thread. Losses of grants, failures and futures
+ * without callbacks pass a backlog of 100 ms. The calls of one listener always stay in order. While 256 calls block,
+ * new requests fail with {@code Overloaded}. While the answers that wait for callbacks fill a twelfth of the heap,
+ * further reads wait for room, and later requests may pass them. A read that finds none within the {@code
  * requestTimeout} of the replica or the remote client fails with {@code Overloaded}.
  */
 public final class Coordination implements AutoCloseable {

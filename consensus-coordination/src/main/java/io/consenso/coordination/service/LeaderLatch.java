@@ -182,7 +182,7 @@ public final class LeaderLatch implements AutoCloseable {
         for (var next = uncalled.poll(); next != null; next = uncalled.poll()) {
             Optional<Leader> leader = leader();
             listeners.add(next);
-            client.callbacks().tellUrgently(next, listener -> listener.accept(leader));
+            client.callbacks().tell(next, listener -> listener.accept(leader));
         }
     }
 
@@ -191,12 +191,22 @@ public final class LeaderLatch implements AutoCloseable {
         first = client.state().first(key);
         Optional<Leader> leader = leader();
         if (!isClosed && !leader.equals(reported)) {
+            boolean hasLed = reported.filter(
+                            known -> known.owner().equals(client.acquires().owner()))
+                    .isPresent();
             reported = leader;
-            listeners.forEach(each -> client.callbacks().tellUrgently(each, listener -> {
+            Consumer<Consumer<Optional<Leader>>> event = listener -> {
                 if (!isClosed) {
                     listener.accept(leader);
                 }
-            }));
+            };
+            for (Consumer<Optional<Leader>> each : listeners) {
+                if (hasLed) {
+                    client.callbacks().tellUrgently(each, event);
+                } else {
+                    client.callbacks().tell(each, event);
+                }
+            }
         }
         if (isKnown || isClosed || client.isClosed()) {
             callNewListeners();

@@ -333,6 +333,10 @@ final class PendingAcquires {
         return !granted.owner().equals(options.owner().value()) || (grant != null && grant.isHeld());
     }
 
+    String owner() {
+        return options.owner().value();
+    }
+
     /**
      * Releases a grant. The future completes when the group has removed it, or when the lease has expired. Any thread
      * may call this.
