@@ -57,10 +57,11 @@ import org.slf4j.Logger;
  * requests fail with {@link ConsensusException.Halted}. Open a new client then, or let it {@link
  * #followNewHistories}.
  *
- * <p>Thread-safe. Futures complete one at a time. A callback that blocks delays the other futures of this client, but not
- * beyond their deadlines: other threads then complete them. While the replies that wait for callbacks fill a third of the
- * heap, further large ones are dropped: a query fails with {@code Overloaded}, and a command with {@code OutcomeUnknown}.
- * Cancelling the future of a query drops the query. A command or a change of the group continues.
+ * <p>Thread-safe. Futures complete one at a time. A callback that blocks delays the other futures of this client, but
+ * not beyond their deadlines: other threads then complete them. A backlog of quick callbacks stays in order, however
+ * late. While the replies that wait for callbacks fill a third of the heap, further large ones are dropped: a query
+ * fails with {@code Overloaded}, and a command with {@code OutcomeUnknown}. Cancelling the future of a query drops the
+ * query. A command or a change of the group continues.
  */
 public final class Client implements GroupCalls, AutoCloseable {
     private static final Logger LOG = ForeignText.logger(Client.class);

@@ -4,6 +4,7 @@ package io.consenso.client;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.RequestFuture;
 import io.consenso.internal.calls.WaitingReplies;
 import io.consenso.runtime.internal.node.BlockedCallbacks;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,8 +26,9 @@ import org.slf4j.Logger;
  * Completes the futures of the application in order, on a lane of their own. Many requests share one task of that lane.
  * What their callbacks submit is sent together after them.
  *
- * <p>If callbacks keep a future waiting beyond its deadline, all waiting futures bypass that lane. So do later ones, until
- * the callback that blocks has returned. The futures of the library itself always have another lane.
+ * <p>If a callback blocks while a future waits beyond its deadline, all waiting futures bypass that lane. So do later
+ * ones, until that callback has returned. Only overdue futures without callbacks bypass a backlog of quick ones. The
+ * futures of the library itself always have another lane.
  *
  * <p>Replies can have any size, and the connection cannot wait for the callbacks, because it also carries renewals. So large
  * replies are dropped while those that wait fill a third of the heap.
@@ -38,6 +41,9 @@ final class Completions {
 
     /** For how many ticks a future may wait after its deadline. One that has timed out always waits a moment. */
     private static final int OVERDUE_TICKS_MAX = 3;
+
+    /** For how many ticks one callback must run to count as blocked. */
+    private static final int BLOCKED_TICKS = 3;
 
     private final String name;
     private final Host host;
@@ -55,6 +61,8 @@ final class Completions {
     private Host.@Nullable Lane libraryLane;
     private @Nullable Request<?> overdue;
     private int overdueTicks;
+    private long running;
+    private int runningTicks;
 
     /** The callback that was running when futures last bypassed the lane, or 0. */
     private long blocker;
@@ -174,13 +182,21 @@ final class Completions {
     /** Looks for futures that callbacks keep beyond their deadlines. Call it at each tick. Client lane. */
     void tick(long nowNanos) {
         watch.sample(nowNanos);
+        long before = running;
+        running = watch.running();
+        runningTicks = running != 0 && running == before ? runningTicks + 1 : 0;
         if (overdue == null || submissions.isClaimed(overdue)) {
             overdue = lastOverdue(nowNanos);
             overdueTicks = 0;
-        } else if (++overdueTicks == OVERDUE_TICKS_MAX) {
-            overdue = null;
-            blocker = watch.running();
-            takeWaiting().forEach(this::bypass);
+        } else if (++overdueTicks >= OVERDUE_TICKS_MAX) {
+            if (runningTicks >= BLOCKED_TICKS) {
+                overdue = null;
+                blocker = running;
+                takeWaiting(request -> true).forEach(this::bypass);
+            } else {
+                takeWaiting(request -> request.deadlineNanos - nowNanos <= 0 && !RequestFuture.mayBlock(request.future))
+                        .forEach(this::bypass);
+            }
         }
     }
 
@@ -199,18 +215,19 @@ final class Completions {
         return null;
     }
 
-    private synchronized List<Request<?>> takeWaiting() {
+    private synchronized List<Request<?>> takeWaiting(Predicate<Request<?>> isWanted) {
         List<Request<?>> taken = new ArrayList<>();
-        move(current, taken);
-        move(due, taken);
-        due.clear();
+        move(current, isWanted, taken);
+        move(due, isWanted, taken);
+        due.removeIf(Objects::isNull);
         return taken;
     }
 
-    private static void move(List<@Nullable Request<?>> from, List<Request<?>> to) {
+    private static void move(List<@Nullable Request<?>> from, Predicate<Request<?>> isWanted, List<Request<?>> to) {
         for (int i = 0; i < from.size(); i++) {
-            Request<?> request = from.set(i, null);
-            if (request != null) {
+            Request<?> request = from.get(i);
+            if (request != null && isWanted.test(request)) {
+                from.set(i, null);
                 to.add(request);
             }
         }

@@ -126,6 +126,22 @@ class BlockedCallbackTest extends RemoteTest {
     }
 
     @Test
+    void quickCallbacksOfAClientTakeTurnsAlsoAfterTheirDeadlines() {
+        start(1);
+        Client client = client();
+        simulation.network().isolate(REMOTE);
+        Runnable quick = () -> block(REMOTE, new CompletableFuture<>(), Duration.ofMillis(20));
+        submit(REMOTE, 40, () -> client.propose(COMMAND), quick);
+        List<CompletableFuture<?>> plain = new ArrayList<>();
+        node(REMOTE).run(() -> plain.add(client.propose(COMMAND)));
+        run(DEADLINE_MILLIS);
+        assertThat(plain.get(0)).isCompletedExceptionally();
+        run(1_000);
+        assertThat(returned).isEqualTo(40);
+        assertThat(blockedMax).isOne();
+    }
+
+    @Test
     @Tag("long")
     void slowCallbacksDoNotAddUp() {
         PeerId follower = cutOffFollower();
