@@ -62,9 +62,10 @@ import org.jspecify.annotations.Nullable;
  * callbacks, several at a time.
  *
  * <p><b>Leases.</b> A replica of the coordination service or of ShedLock must apply renewals in time. So its callbacks
- * run on other threads, and it waits for them only until they have together held up its work for 100 ms. From then on they
- * can overlap with the state machine and with each other, and {@link #close()} waits for them as for listeners. If
- * {@link ReplicaOptions.Builder#pendingMax} replies wait behind them, new requests fail at once. If the memory budget has
+ * run on other threads, and after 100 ms of them it applies further entries before the next one begins. They overlap
+ * with the state machine and with each other only if a single one runs for 100 ms, or if a reply waits behind them
+ * until its deadline. {@link #close()} waits for overlapping callbacks as for listeners. If {@link
+ * ReplicaOptions.Builder#pendingMax} replies wait behind callbacks, new requests fail at once. If the memory budget has
  * no room for a reply that must wait, a query fails with {@code Overloaded}, and a command with {@code OutcomeUnknown}.
  *
  * <p><b>If your code blocks</b>, heartbeats, elections, log writes and other groups continue. Every command and query

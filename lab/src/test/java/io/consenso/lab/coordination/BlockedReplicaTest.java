@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -189,20 +190,21 @@ class BlockedReplicaTest {
     @ValueSource(booleans = {true, false})
     void aCallbackOfAMemberCostsNoGrantOfARemoteClient(boolean isWrapped) {
         start(isWrapped ? new Mixed() : machine);
-        SimulatedNode remote = cluster.node(PeerId.of("remote"));
-        remote.start();
-        simulation.run(Duration.ofMillis(1));
-        Grant held = cluster.await(
-                remote.call(() -> Coordination.on(
-                                Client.open(remote.transport(), "default", ClientOptions.defaults(), remote.host()),
-                                CoordinationOptions.of(remote.peer()).withLease(LEASE),
-                                remote.host())
-                        .lock("lock")
-                        .acquire(LIMIT)),
-                LIMIT);
+        Grant held = lockRemotely();
         submit(1, () -> replica.propose(OWN), FOR_EVER);
         assertIsKept(held);
         assertThat(begun).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 99", "false, 99", "true, 10", "false, 10"})
+    void aBacklogThatOutlastsTheLeaseCostsNoGrant(boolean isRemote, int millis) {
+        start(new Mixed());
+        Grant held = isRemote ? lockRemotely() : lockOnReplica();
+        int count = 5_000 / millis;
+        submit(count, () -> replica.propose(OWN), Duration.ofMillis(millis));
+        assertIsKept(held);
+        assertThat(begun).isBetween(count / 2, count - 1);
     }
 
     @Test
@@ -262,6 +264,20 @@ class BlockedReplicaTest {
         PeerId only = cluster.awaitLeader(LIMIT);
         process = cluster.node(only);
         replica = cluster.replica(only).orElseThrow();
+    }
+
+    private Grant lockRemotely() {
+        SimulatedNode remote = cluster.node(PeerId.of("remote"));
+        remote.start();
+        simulation.run(Duration.ofMillis(1));
+        return cluster.await(
+                remote.call(() -> Coordination.on(
+                                Client.open(remote.transport(), "default", ClientOptions.defaults(), remote.host()),
+                                CoordinationOptions.of(remote.peer()).withLease(LEASE),
+                                remote.host())
+                        .lock("lock")
+                        .acquire(LIMIT)),
+                LIMIT);
     }
 
     private Grant lockOnReplica() {

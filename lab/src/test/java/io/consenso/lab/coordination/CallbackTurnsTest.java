@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that callbacks on a replica that renews leases behave as on any other, unless they take long. */
@@ -114,6 +115,71 @@ class CallbackTurnsTest {
                 }))
                 .isTrue();
         assertThat(order).hasSize(1_000).isSorted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 600", "20, 40", "90, 10"})
+    void aBacklogOfCallbacksTakesTurnsWithTheStateMachine(int millis, int count) {
+        start();
+        List<Integer> alone = submitBacklog(count, ofMillis(millis));
+        simulation.run(ofMillis(50));
+        long before = replica.status().appliedIndex();
+        process.run(() -> {
+            var unused = propose();
+        });
+        simulation.run(ofMillis(400));
+        assertThat(replica.status().appliedIndex()).isGreaterThan(before);
+        assertThat(alone).hasSizeLessThan(count);
+        simulation.run(ofSeconds(1));
+        assertThat(alone).hasSize(count).isSorted();
+    }
+
+    @Test
+    void aBacklogTakesTurnsBehindACallbackThatNeverReturns() {
+        start();
+        process.run(() -> {
+            var unused = propose().thenRun(() -> process.takes(ofHours(1)));
+        });
+        List<Integer> alone = submitBacklog(40, ofMillis(20));
+        simulation.run(ofSeconds(2));
+        assertThat(alone).hasSize(40).isSorted();
+    }
+
+    @Test
+    void closeLetsABacklogTakeItsTurns() {
+        start();
+        List<Integer> alone = submitBacklog(40, ofMillis(20));
+        simulation.run(ofMillis(150));
+        await(() -> {
+            replica.close();
+            return CompletableFuture.completedFuture(true);
+        });
+        assertThat(alone).hasSize(40).isSorted();
+    }
+
+    @Test
+    void aBacklogKeepsItsDeadlines() {
+        options.requestTimeout(ofSeconds(1));
+        start();
+        submitBacklog(40, ofMillis(90));
+        simulation.run(ofMillis(1_300));
+        assertThat(begun).isEqualTo(40);
+    }
+
+    /** Returns the numbers of the callbacks during which no entry was applied and no other callback began. */
+    private List<Integer> submitBacklog(int count, Duration each) {
+        List<Integer> alone = new ArrayList<>();
+        process.run(() -> replica.batch(() -> IntStream.range(0, count).forEach(i -> {
+            var unused = propose().thenRun(() -> {
+                begun++;
+                long before = begun + replica.status().appliedIndex();
+                process.takes(each);
+                if (begun + replica.status().appliedIndex() == before) {
+                    alone.add(i);
+                }
+            });
+        })));
+        return alone;
     }
 
     @Test

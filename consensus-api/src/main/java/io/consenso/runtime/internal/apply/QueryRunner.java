@@ -175,7 +175,7 @@ final class QueryRunner {
     private <T> void endOnApplyLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
         CallbackTurns turns = requests.turns();
         if (turns != null && read.isOfApplication()) {
-            turns.addAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
+            turns.addAnswer(read, bytes, () -> ending.accept(read, outcome));
         } else {
             ending.accept(read, outcome);
         }
@@ -185,7 +185,7 @@ final class QueryRunner {
     private <T> boolean endOnQueryLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
         CallbackTurns turns = requests.turns();
         if (turns != null && read.isOfApplication()) {
-            return turns.passAnswer(read.future(), bytes, () -> ending.accept(read, outcome));
+            return turns.passAnswer(read, bytes, () -> ending.accept(read, outcome));
         }
         ending.accept(read, outcome);
         return false;
@@ -295,5 +295,9 @@ final class QueryRunner {
     /** Waits for the queries that run beside the apply lane. Any thread. */
     void close() {
         parallel.close();
+        CallbackTurns turns = requests.turns();
+        if (turns != null) {
+            turns.close();
+        }
     }
 }

@@ -9,9 +9,14 @@ import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the replies that wait for a lane of {@link Callbacks} while the state machine goes on. Refusing new requests limits
@@ -19,18 +24,25 @@ import java.util.concurrent.atomic.AtomicInteger;
  * budget is dropped, and its future fails.
  *
  * <p>Each answer of a view waits here for a moment, even if no callback is slow. So each query lane may have one answer outside
- * the budget, and waits until it has room. Then only slow callbacks cause a drop, and a burst does not. Thread-safe.
+ * the budget, and waits until it has room. Then only slow callbacks cause a drop, and a burst does not.
+ *
+ * <p>Other replies are <em>held</em> until a later turn takes them. If one reaches its deadline before, all of them go to the
+ * lanes for callbacks. Thread-safe.
  */
 final class LateReplies {
     private static final String NO_ROOM =
             "the replies that wait for slow callbacks have used up the memory budget of the node; "
                     + WaitingReplies.REMEDY + ", or raise NodeOptions.memoryBytesMax";
 
+    private static final long CHECK_NANOS = Duration.ofMillis(50).toNanos();
+
     private final Host host;
     private final Callbacks callbacks;
     private final int countMax;
     private final AtomicInteger count = new AtomicInteger();
-
+    private final AtomicInteger passed = new AtomicInteger();
+    private final Queue<Completion> held = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isWatched = new AtomicBoolean();
     private final int outsideMax;
 
     /** The answers of views that the budget does not count yet. Guarded by this. */
@@ -40,7 +52,7 @@ final class LateReplies {
     private final MemoryBudget.Account memory;
 
     /** An action that completes a future with a reply of this length. */
-    record Completion(CompletableFuture<?> future, boolean isCommand, int bytes, Runnable action) {}
+    record Completion(CompletableFuture<?> future, boolean isCommand, int bytes, long deadlineNanos, Runnable action) {}
 
     /** @param left completes when the budget counts the answer, or when its action begins */
     private record Outside(int bytes, CompletableFuture<Boolean> left) {}
@@ -53,9 +65,38 @@ final class LateReplies {
         memory = context.node().budget().open(MemoryBudget.Use.LOCAL_REQUESTS);
     }
 
-    void add(Completion completion) {
-        if (!tryAdd(completion)) {
-            drop(completion);
+    void hold(Completion completion) {
+        Completion admitted = admit(completion);
+        held.add(admitted != null ? admitted : dropped(completion));
+        watch();
+    }
+
+    boolean hasHeld() {
+        return !held.isEmpty();
+    }
+
+    @Nullable
+    Completion takeHeld() {
+        return held.poll();
+    }
+
+    /** Lets the held actions run without a turn. */
+    void passHeld() {
+        for (Completion next = held.poll(); next != null; next = held.poll()) {
+            pass(next);
+        }
+    }
+
+    private void watch() {
+        if (hasHeld() && isWatched.compareAndSet(false, true)) {
+            callbacks.at(host.nanoTime() + CHECK_NANOS, () -> {
+                long nowNanos = host.nanoTime();
+                if (held.stream().anyMatch(each -> each.deadlineNanos() - nowNanos <= 0)) {
+                    passHeld();
+                }
+                isWatched.set(false);
+                watch();
+            });
         }
     }
 
@@ -64,15 +105,17 @@ final class LateReplies {
      * Returns whether it has waited.
      */
     boolean addOrWait(Completion completion, long timeoutNanos, long stepNanos) {
-        if (tryAdd(completion)) {
+        Completion admitted = admit(completion);
+        if (admitted != null) {
+            pass(admitted);
             return false;
         }
         Outside answer = new Outside(completion.bytes(), new CompletableFuture<>());
         if (!tryKeepOutside(answer)) {
-            drop(completion);
+            pass(dropped(completion));
             return false;
         }
-        add(completion.future(), () -> release(tryLeave(answer) ? 0 : answer.bytes()), completion.action());
+        pass(counted(completion, () -> release(tryLeave(answer) ? 0 : answer.bytes()), completion.action()));
         for (long nanos = 0; nanos < timeoutNanos && !answer.left().isDone(); nanos += stepNanos) {
             host.awaitUninterruptibly(answer.left(), stepNanos);
         }
@@ -98,36 +141,41 @@ final class LateReplies {
         }
     }
 
-    private boolean tryAdd(Completion completion) {
+    /** Returns null if the budget has no room. */
+    private @Nullable Completion admit(Completion completion) {
         int bytes = completion.bytes();
         if (bytes <= WaitingReplies.SMALL_BYTES) {
-            add(completion.future(), () -> {}, completion.action());
-        } else if (memory.tryAcquire(bytes)) {
-            add(completion.future(), () -> release(bytes), completion.action());
-        } else {
-            return false;
+            return counted(completion, () -> {}, completion.action());
         }
-        return true;
+        return memory.tryAcquire(bytes) ? counted(completion, () -> release(bytes), completion.action()) : null;
     }
 
-    private void drop(Completion completion) {
+    private Completion dropped(Completion completion) {
         CompletableFuture<?> future = completion.future();
         ConsensusException failure = WaitingReplies.dropped(completion.isCommand(), NO_ROOM);
-        add(future, () -> {}, () -> future.completeExceptionally(failure));
+        return counted(completion, () -> {}, () -> future.completeExceptionally(failure));
     }
 
-    private void add(CompletableFuture<?> future, Runnable release, Runnable action) {
+    private Completion counted(Completion of, Runnable release, Runnable action) {
         count.incrementAndGet();
-        callbacks.complete(future, () -> {
+        return new Completion(of.future(), of.isCommand(), of.bytes(), of.deadlineNanos(), () -> {
             count.decrementAndGet();
             release.run();
             action.run();
         });
     }
 
-    /** Returns whether all actions have begun. */
-    boolean isEmpty() {
-        return count.get() == 0;
+    private void pass(Completion completion) {
+        passed.incrementAndGet();
+        callbacks.complete(completion.future(), () -> {
+            passed.decrementAndGet();
+            completion.action().run();
+        });
+    }
+
+    /** Returns whether actions without a turn wait for a lane. */
+    boolean hasPassed() {
+        return passed.get() > 0;
     }
 
     /** Throws if too many replies wait, unless the calling thread renews a lease. No other limit counts them. */

@@ -152,7 +152,7 @@ public final class Proposals {
                 if (RequestFuture.isOfLibrary(future)) {
                     reply.complete(future);
                 } else {
-                    turns.addReply(future, reply);
+                    turns.addReply(future, commands.get(i).deadlineNanos, reply);
                 }
             }
             turns.run();
