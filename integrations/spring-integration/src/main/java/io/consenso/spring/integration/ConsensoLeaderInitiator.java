@@ -34,8 +34,8 @@ import org.springframework.integration.support.SmartLifecycleRoleController;
  * the election again a second later.
  *
  * <p>All callbacks and events run in order on one thread of the initiator, and may block. {@code onGranted} is
- * interrupted when the leadership ends, and so are the listeners of {@code OnGrantedEvent}. If {@code onGranted} throws,
- * the candidate yields. Other exceptions are only logged.
+ * interrupted when the leadership ends. So are the listeners of {@code OnGrantedEvent}, but after a yield or a stop they
+ * first get five seconds to finish. If {@code onGranted} throws, the candidate yields. Other exceptions are only logged.
  *
  * <p>If the lease is lost and a call still blocks 200 ms later, other threads stop the endpoints of the role, call {@code
  * onRevoked} and publish the {@code OnRevokedEvent}. If the call was a listener of {@code OnGrantedEvent}, the {@code

@@ -22,6 +22,9 @@ final class TermCalls {
     /** How long a call may hold up the next one. The other processes wait a quarter of a lease, 2.5 s by default. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** How long the listeners of the grant may go on after a yield or a stop. No other process leads meanwhile. */
+    private static final long FINISH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final LeaderCallbacks callbacks;
     private final Context context;
     private final Executor threads;
@@ -142,7 +145,7 @@ final class TermCalls {
     /** Runs when the leadership has ended. Calls no code of the application itself. */
     private void guard() {
         interruptIn(Stage.IN_CANDIDATE);
-        Host.system().awaitUninterruptibly(CompletableFuture.anyOf(grantPublished, lost), GRACE_NANOS);
+        Host.system().awaitUninterruptibly(CompletableFuture.anyOf(grantPublished, lost), FINISH_NANOS);
         interruptIn(Stage.IN_LISTENERS);
         CompletableFuture.anyOf(returned, lost).join();
         if (!endsInTime(returned)) {

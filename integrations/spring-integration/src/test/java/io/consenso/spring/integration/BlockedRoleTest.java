@@ -130,6 +130,20 @@ class BlockedRoleTest extends OnRealGroup {
     }
 
     @Test
+    void aListenerMayFinishWhenTheRoleIsGivenUp() throws InterruptedException {
+        start(event -> {}, on(OnGrantedEvent.class, () -> {
+            context.getBean(ConsensoLeaderInitiator.class).getContext().yield();
+            try {
+                calls.add(new CountDownLatch(1).await(1, TimeUnit.SECONDS) ? "released" : "finished");
+            } catch (InterruptedException e) {
+                calls.add("interrupted");
+            }
+        }));
+        await(() -> calls.size() >= 3);
+        assertThat(calls).startsWith("OnGrantedEvent", "finished", "OnRevokedEvent");
+    }
+
+    @Test
     void theEndpointStopsAlthoughListenersOfBothEventsHang() throws InterruptedException {
         start(on(OnRevokedEvent.class, hang::join), on(OnGrantedEvent.class, hang::join));
         await(endpoint::isRunning);
