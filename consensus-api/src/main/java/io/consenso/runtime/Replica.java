@@ -500,6 +500,9 @@ public final class Replica implements GroupCalls, AutoCloseable {
          *
          * <p>Default: for a new group, the peers that the application has given to the transport, and this process.
          * Peers that have only joined another group are not among them. For a stored group, the members that formed it.
+         *
+         * <p>If the transport knows further peers, an empty replica first asks them whether the group exists, and waits up
+         * to 2 s for their answers. Once these voters are no longer a majority of the group, use {@link #join} instead.
          */
         public Builder voters(Collection<PeerId> peers) {
             settings.voters = List.copyOf(peers);

@@ -62,7 +62,8 @@ final class ReplicaSettings {
                             () -> StoredState.emptyWithId(
                                     node.resources().host().random().nextLong() | 1));
             Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
-            GroupSetup<?> setup = new GroupSetup<>(founders, mayFound, protocol, replication.style());
+            GroupSetup<?> setup = new GroupSetup<>(
+                    founders, joins ? Set.of() : Set.copyOf(voters), mayFound, protocol, replication.style());
             replica = new Replica(node, group, new RunningReplica(context(node, setup), setup, replication));
         } catch (Throwable t) {
             node.release(group);

@@ -299,7 +299,8 @@ public final class SurvivingReplica {
         }
         Set<PeerId> alive = answers.running();
         alive.add(node.self());
-        if (stored.memberships().stream().anyMatch(members -> canElect(members, alive))) {
+        boolean mayStart = stored.state().rival().isEmpty();
+        if (mayStart && stored.memberships().stream().anyMatch(members -> canElect(members, alive))) {
             return Optional.of("the group is not lost: " + alive + " can elect a leader. Start " + node.self()
                     + " as usual. If there is still no leader, stop all replicas and check again");
         }

@@ -53,6 +53,20 @@ final class IdentityMutants {
                         "Introductions",
                         "isSame &= !hasOtherFounders(greeting);",
                         "",
-                        "GroupIdentityTest#aGroupWithoutAnIdIsRecognisedByTheStoragesOfItsFounders"));
+                        "GroupIdentityTest#aGroupWithoutAnIdIsRecognisedByTheStoragesOfItsFounders"),
+                mutant(
+                        "founder-does-not-ask",
+                        "An empty founder asks the processes that it knows before it founds the group.",
+                        "FoundingInquiry",
+                        "(outside.containsAll(asked) || nowNanos >= endsAtNanos)",
+                        "true",
+                        "SecondGroupTest#theOnlyFounderWaitsUntilItsDiskIsReplaced"),
+                mutant(
+                        "second-group-not-stored",
+                        "A replica of a second group does not start again after it has met the real one.",
+                        "SecondGroupGuard",
+                        "stored.setRival(report.from());",
+                        "",
+                        "SecondGroupTest#aSecondGroupStopsWhenItMeetsTheRealOneAndDoesNotStartAgain"));
     }
 }

@@ -11,6 +11,7 @@ import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Style;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,10 +19,17 @@ import java.util.stream.Stream;
  * The configuration that all members of a group must share.
  *
  * @param founders the members that form the group; empty if this replica joins an existing one
+ * @param foundersIfEmpty the voters with which the same settings would found a group on an empty storage. They differ
+ *     from the founders if the application names no voters and has given other peers to the transport since
  * @param mayFound whether a replica without founders can be given some later
  * @param <M> the engine's message type
  */
-public record GroupSetup<M>(Optional<Membership> founders, boolean mayFound, EngineFactory<M> engine, Style style) {
+public record GroupSetup<M>(
+        Optional<Membership> founders,
+        Set<PeerId> foundersIfEmpty,
+        boolean mayFound,
+        EngineFactory<M> engine,
+        Style style) {
     private static final int DESCRIPTION_LENGTH_MAX = 4_000;
 
     /** Returns the configuration that is stored with the log and compared at each start. */

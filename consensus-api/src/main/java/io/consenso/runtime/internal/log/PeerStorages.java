@@ -82,6 +82,10 @@ public final class PeerStorages {
                 .orElse(Set.of());
     }
 
+    public Set<PeerId> voters() {
+        return membership.<Set<PeerId>>map(Membership::voters).orElse(Set.of());
+    }
+
     /** Returns the index of the log entry that set the members; 0 for the founding ones. */
     public long membershipIndex() {
         return membership.map(Membership::index).orElse(0L);

@@ -72,13 +72,19 @@ public final class ReplicaLog {
      */
     public void requireComplete(PeerId peer, long seenCount) {
         if (seenCount > writeCount) {
+            stored.setStorageId(context.host().random().nextLong() | 1);
             // If this write fails, the peer reports the loss again after the restart.
-            write(stored.withNewId(context.host().random().nextLong() | 1), false, failure -> {}, () -> {});
+            writeHardState();
             throw new IllegalStateException(
                     "the storage of " + context.self() + " lacks writes that it has confirmed to "
                             + peer + "; it is probably an old copy. Start the replica again, then call replaceStorage("
                             + context.self() + ") on the leader");
         }
+    }
+
+    /** Begins to write the changes of the hard state, for a replica that halts before its next poll. Ignores a failure. */
+    public void writeHardState() {
+        write(stored.toStored(Log.Batch.EMPTY), false, failure -> {}, () -> {});
     }
 
     /** Returns whether no write is in progress. */

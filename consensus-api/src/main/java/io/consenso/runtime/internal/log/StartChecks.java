@@ -13,8 +13,24 @@ import java.util.TreeSet;
 
 /** Refuses to start a replica whose settings do not fit its stored data. */
 public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredState state) {
-    /** Throws {@link IllegalArgumentException} if the data is of other voters or settings, or of a newer version. */
+    /** Returns why a replica of a second group does not serve, and what the operator can do. */
+    public static String secondGroup(PeerId self, PeerId rival) {
+        return self + " has founded a second group on an empty storage; " + rival
+                + " belongs to the real one, which lacks"
+                + " the commands that the second group has acknowledged. To return to the real group, move the data of "
+                + self + " aside, start it with join, and run consenso replace-disk or consenso add. To keep the second"
+                + " group instead, run consenso recover on " + self;
+    }
+
+    /**
+     * Throws {@link IllegalArgumentException} if the data is of other voters or settings, of a newer version, or of a
+     * second group.
+     */
     public void requireSettings() {
+        if (state.rival().isPresent()) {
+            throw new IllegalArgumentException(
+                    secondGroup(context.self(), state.rival().orElseThrow()));
+        }
         state.group().or(state::founding).ifPresent(setup::requireFits);
         requireCommands();
         SupportedVersion.require(state.version(), context.version());

@@ -51,6 +51,7 @@ public final class StoredState {
     private Optional<Verdict> verdict;
     private List<Opponent> opponents;
     private long copiedAt;
+    private String rival;
     private MemberKind kind;
     private Version version;
     private boolean changed;
@@ -88,6 +89,7 @@ public final class StoredState {
             verdict = state.hasVerdict() ? Optional.of(state.getVerdict()) : Optional.empty();
             opponents = state.getOpponentsList();
             copiedAt = state.getCopiedAt();
+            rival = state.getRival();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }
@@ -211,6 +213,17 @@ public final class StoredState {
     public void setCopiedAt(long index) {
         changed |= copiedAt != index;
         copiedAt = index;
+    }
+
+    /** Returns a member of the real group, if this replica has found out that it belongs to a second one. */
+    public Optional<PeerId> rival() {
+        return rival.isEmpty() ? Optional.empty() : Optional.of(PeerId.of(rival));
+    }
+
+    /** Stored with the next write. */
+    public void setRival(PeerId member) {
+        rival = member.value();
+        changed = true;
     }
 
     void setKind(MemberKind started) {
@@ -342,6 +355,7 @@ public final class StoredState {
         verdict = Optional.empty();
         opponents = List.of();
         copiedAt = 0;
+        rival = "";
         group = group.map(
                 config -> config.toBuilder().addContinuations(continuation).build());
         changed = true;
@@ -362,12 +376,11 @@ public final class StoredState {
         changed |= counts.count(change, lastIndex);
     }
 
-    /** Returns a write after which this storage is not a member any more. It can be added again under the new id. */
-    Log.Batch withNewId(long newId) {
+    /** Makes this storage no member any more. It can be added again under the new id. Stored with the next write. */
+    void setStorageId(long newId) {
         storageId = newId;
         peers.refresh();
         changed = true;
-        return toStored(Log.Batch.EMPTY);
     }
 
     /** Returns the engine's batch with the encoded hard state, including all changes since the last call. */
@@ -412,6 +425,7 @@ public final class StoredState {
         verdict.ifPresent(state::setVerdict);
         state.addAllOpponents(opponents);
         state.setCopiedAt(copiedAt);
+        state.setRival(rival);
         counts.writeTo(state);
         state.setGroupId(groupId);
         state.setWitness(kind == MemberKind.WITNESS);

@@ -126,7 +126,7 @@ public final class ReplicaLoop<M> {
         ordering = new Ordering(context, setup, lane, requests, apply, memory, clocks);
         demand = new SnapshotDemand(context.host(), apply, snapshots.store(), tail, wake);
         SnapshotSupplier supplier = new SnapshotSupplier(context, setup, frames, log, apply, demand);
-        GroupFormation formation = new GroupFormation(context, setup, log.stored(), frames);
+        GroupFormation formation = new GroupFormation(context, setup, log, frames);
         pacing = new Pacing(context, setup, frames);
         current = new CurrentEngine<>(
                 context, setup, lane, log, frames, apply, snapshots, formation, demand, pacing, readAhead, restored);

@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.log.FoundingRecord;
+import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.RecordStage;
@@ -35,6 +36,7 @@ final class Founding {
     private final ReplicaContext context;
     private final Founders founders;
     private final StoredState stored;
+    private final FoundingInquiry inquiry;
     private final long graceEndsAt;
 
     /** The last question of each peer. */
@@ -53,7 +55,12 @@ final class Founding {
         this.context = context;
         this.founders = founders;
         this.stored = stored;
+        inquiry = new FoundingInquiry(context, founders.setup(), stored);
         graceEndsAt = context.host().nanoTime() + GRACE_NANOS;
+    }
+
+    FoundingInquiry inquiry() {
+        return inquiry;
     }
 
     long numberFor(PeerId peer) {
@@ -74,10 +81,35 @@ final class Founding {
 
     void onAnswer(Greeting answer) {
         if (answer.number() == numberFor(answer.from())) {
-            answers.put(answer.from(), answer);
-            answeredLately.add(answer.from());
-            answeredBy.put(answer.from(), answer.storageId());
+            record(answer);
         }
+    }
+
+    /**
+     * Records that a process which is not a founder has refused a question. It may belong to a later history of the same
+     * group. That counts like the answer of a member.
+     */
+    void onRefusal(Greeting report) {
+        boolean hasSameFounders = founders.config()
+                .equals(Optional.of(GroupSetup.asFormed(report.said().getGroup())));
+        if (report.isOfMember() && hasSameFounders) {
+            record(report);
+        } else {
+            inquiry.onReply(report.from(), false);
+        }
+    }
+
+    private void record(Greeting answer) {
+        answers.put(answer.from(), answer);
+        answeredLately.add(answer.from());
+        answeredBy.put(answer.from(), answer.storageId());
+        if (!isFounder(answer.from())) {
+            inquiry.onReply(answer.from(), answer.isOfMember());
+        }
+    }
+
+    boolean isFounder(PeerId peer) {
+        return founders.members().filter(voters -> voters.contains(peer)).isPresent();
     }
 
     /** Returns the questions to answer again when this replica has bound itself or has entered the group. */
@@ -85,17 +117,41 @@ final class Founding {
         return questions.values();
     }
 
-    /** Returns the peers that have not answered since the last call. One may have stopped after its first answer. */
-    List<PeerId> takeSilent(List<PeerId> peers) {
+    /**
+     * Returns why the founding does not end, and what the operator can do. A peer counts as silent if it has not answered
+     * since the last call, because it may have stopped after its first answer.
+     */
+    Optional<String> describeWait(List<PeerId> asked) {
         List<PeerId> silent =
-                peers.stream().filter(peer -> !answeredLately.contains(peer)).toList();
+                asked.stream().filter(peer -> !answeredLately.contains(peer)).toList();
         answeredLately.clear();
-        return silent;
+        List<PeerId> silentFounders = silent.stream().filter(this::isFounder).toList();
+        PeerId self = context.self();
+        if (!boundOtherwise().isEmpty()) {
+            return Optional.of(
+                    "cannot form the group, because " + boundOtherwise() + " have begun to form it with other"
+                            + " storages. If no founder is a member, stop all of them, delete their data and start them again");
+        } else if (founders.setup().founders().isEmpty() || knowsFounderInGroup()) {
+            return Optional.empty();
+        } else if (!inquiry.members().isEmpty()) {
+            return Optional.of("does not found the group, because it exists on " + inquiry.members()
+                    + ". Run consenso replace-disk " + self + ", or add it if it is no member any more");
+        } else if (stored.record().isBound() && stored.record().idOf(self) != stored.storageId()) {
+            return Optional.of("does not found the group, because it was founded with another storage of " + self
+                    + ", and no member answers. "
+                    + (silent.isEmpty() ? "" : "Start " + silent + ", which may have its data. ")
+                    + "If the data of all members is lost, restore a backup. To begin empty instead, stop all founders"
+                    + " and delete their data before you start any of them");
+        } else if (!silentFounders.isEmpty()) {
+            return Optional.of(
+                    "waits for all voters to form the group; no reply yet from " + silentFounders
+                            + ". If one of them has never run and cannot be started, start all others with the same formWithout");
+        }
+        return Optional.empty();
     }
 
-    /** Returns whether a member has answered, so that the group exists. */
-    boolean knowsGroup() {
-        return answers.values().stream().anyMatch(Greeting::isOfMember);
+    private boolean knowsFounderInGroup() {
+        return answers.values().stream().anyMatch(answer -> answer.isOfMember() && isFounder(answer.from()));
     }
 
     /** Returns whether another storage has answered under the name of the sender. */
@@ -112,7 +168,7 @@ final class Founding {
     }
 
     /** Returns the founders that are bound to another record than this replica. Then neither can be agreed. */
-    List<PeerId> boundOtherwise() {
+    private List<PeerId> boundOtherwise() {
         return answers.values().stream()
                 .filter(answer -> stored.record().isBound() && answer.record().isBound() && !isBoundLikeSelf(answer))
                 .map(Greeting::from)
@@ -121,7 +177,8 @@ final class Founding {
 
     /** Returns when {@link #proceed} must be called without a new answer. */
     long wakeAt(long nowNanos) {
-        return nowNanos < graceEndsAt && !context.formWithout().isEmpty() ? graceEndsAt : Long.MAX_VALUE;
+        long graceEnd = nowNanos < graceEndsAt && !context.formWithout().isEmpty() ? graceEndsAt : Long.MAX_VALUE;
+        return Math.min(graceEnd, inquiry.wakeAt(nowNanos));
     }
 
     /** Binds this storage if it is time. Returns the record of the group, once it is known. It may lack this storage. */
@@ -131,6 +188,8 @@ final class Founding {
         if (agreed.isPresent()) {
             agreed.ifPresent(this::bind);
             return agreed;
+        } else if (!inquiry.allowsFounding(nowNanos) && !knowsFounderInGroup()) {
+            return Optional.empty();
         } else if (answers.values().stream().anyMatch(answer -> answer.isOfOldBuild() || answer.isOfMember())) {
             return isVouchedFor(voters) ? Optional.of(collected(voters)) : Optional.empty();
         }

@@ -65,6 +65,12 @@ public record Greeting(
         return kind == Envelope.Kind.HELLO && isOfMember() && number() != 0;
     }
 
+    /** Returns whether this report of another group names the peer as one of its present members. */
+    boolean lists(PeerId peer) {
+        return said.getVotersList().contains(peer.value())
+                || said.getNonVotersList().contains(peer.value());
+    }
+
     /** Returns the number that the asker has chosen. */
     long number() {
         return said.getInvitation();

@@ -9,6 +9,7 @@ import io.consenso.runtime.internal.log.FoundingRecord;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.PeerStorages;
+import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -35,6 +36,7 @@ public final class GroupFormation {
     private final Founders founders;
     private final MemberAddresses addresses;
     private final Founding founding;
+    private final SecondGroupGuard guard;
     private final Adoption adoption;
     private final StorageMismatches mismatches;
     private final StorageFence fence;
@@ -46,9 +48,9 @@ public final class GroupFormation {
      *
      * @param setup the configuration that all members must share
      */
-    public GroupFormation(ReplicaContext context, GroupSetup<?> setup, StoredState stored, FrameSender frames) {
+    public GroupFormation(ReplicaContext context, GroupSetup<?> setup, ReplicaLog log, FrameSender frames) {
         this.context = context;
-        this.stored = stored;
+        stored = log.stored();
         peers = stored.peers();
         removals = new RemovalNotices(context, peers, frames);
         this.setup = setup;
@@ -56,6 +58,7 @@ public final class GroupFormation {
         addresses = new MemberAddresses(context);
         introductions = new Introductions(context, founders, stored, frames, addresses);
         founding = new Founding(context, founders, stored);
+        guard = new SecondGroupGuard(context, setup, log);
         adoption = new Adoption(context, stored);
         mismatches = new StorageMismatches(context, setup, stored, frames, introductions, adoption);
         invitations = new Invitations(context, founders, stored, addresses, introductions, founding, adoption);
@@ -133,6 +136,7 @@ public final class GroupFormation {
             setup.kind().requireListedIn(members, context.self());
         }
         addresses.follow(members);
+        guard.onMembers(members);
         mismatches.membersChanged();
         invitations.introduceAgain();
     }
@@ -225,10 +229,19 @@ public final class GroupFormation {
     }
 
     /**
-     * Handles a report that the peer was started with other voters or settings. Throws if the peer is a member, because
-     * then the configuration of this replica is wrong.
+     * Handles a report that the peer was started with other voters or settings. Throws if the configuration of this
+     * replica must be wrong, or if it belongs to a second group.
      */
     public void onConfigMismatch(Greeting report) {
+        guard.requireFirst(report);
+        PeerId from = report.from();
+        if (!isMember() && setup.founders().isPresent() && !founding.isFounder(from)) {
+            onRefusalOfOther(report);
+            return;
+        } else if (founding.inquiry().hasAsked(from) && !peers.isMember(from) && !invitations.isInvited(from)) {
+            // This is a late reply to the inquiry, which says nothing about the settings of this group.
+            return;
+        }
         // Founders that were given after the start may be outdated. The group can still invite this replica.
         if (!founding.isOutdated(report)
                 && !introductions.isSameGroup(report)
@@ -237,6 +250,15 @@ public final class GroupFormation {
                 && setup.founders().isPresent()) {
             throw new IllegalStateException(introductions.mismatch(report));
         }
+    }
+
+    /** A process that is not a founder may run an unrelated group of the same name. That one does not list this replica. */
+    private void onRefusalOfOther(Greeting report) {
+        if (report.lists(context.self()) && !setup.fits(report.said().getGroup())) {
+            throw new IllegalStateException(introductions.mismatch(report) + ". " + context.self()
+                    + " is a member of that group; with an empty storage, start it with join");
+        }
+        founding.onRefusal(report);
     }
 
     public RemovalNotices removals() {

@@ -84,9 +84,19 @@ public final class Introductions {
         replies.add(new Reply(peer, storageId, Envelope.Kind.STORAGE_REPLACED, 0, lostId));
     }
 
-    /** Tells the peer that it was started for another group. */
+    /** Tells the peer that it was started for another group, and which members this one has. */
     void refuse(Greeting greeting) {
-        frames.sendTo(greeting.storageId(), greeting.from(), Envelope.Kind.CONFIG_MISMATCH, frame(introduction()));
+        Introduction.Builder report = introduction();
+        if (stored.isMember()) {
+            for (PeerId name : stored.peers().names()) {
+                if (stored.peers().voters().contains(name)) {
+                    report.addVoters(name.value());
+                } else {
+                    report.addNonVoters(name.value());
+                }
+            }
+        }
+        frames.sendTo(greeting.storageId(), greeting.from(), Envelope.Kind.CONFIG_MISMATCH, frame(report));
     }
 
     /** Returns whether this storage wants the leader to replace the lost one. An addition may yet be undone. */
@@ -149,10 +159,21 @@ public final class Introductions {
         isSame &= !hasOtherFounders(greeting);
         if (isSame) {
             context.obstacles().clear(Obstacles.Kind.OTHER_GROUP, greeting.from());
-        } else if (group().isPresent() && said.hasGroup()) {
+        } else if (group().isPresent() && said.hasGroup() && !isInquiry(greeting)) {
             ignore(greeting.from(), mismatch(greeting));
         }
         return isSame;
+    }
+
+    /** Returns whether a founder asks this replica only because it knows the process; see {@link FoundingInquiry}. */
+    private boolean isInquiry(Greeting greeting) {
+        return greeting.kind() == Envelope.Kind.HELLO
+                && !greeting.isOfMember()
+                && !greeting.said()
+                        .getGroup()
+                        .getVotersList()
+                        .contains(context.self().value())
+                && !stored.peers().isMember(greeting.from());
     }
 
     /** Returns whether the data of this replica is of a group that other storages have founded than the peer's. */

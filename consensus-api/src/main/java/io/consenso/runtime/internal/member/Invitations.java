@@ -171,6 +171,7 @@ public final class Invitations implements Duty {
         }
         if (nowNanos >= backoff.dueAtNanos()) {
             warnOfFounding(missing);
+            founding.inquiry().onRound(nowNanos);
             missing.forEach(peer -> sendHello(peer, Envelope.ANY_STORAGE));
             if (missing.stream().anyMatch(this::isInvited)) {
                 // The application waits for the answer of a new member.
@@ -183,12 +184,12 @@ public final class Invitations implements Duty {
 
     private List<PeerId> missing() {
         Set<PeerId> peers = new TreeSet<>(invited.keySet());
-        peers.addAll(
-                stored.isMember()
-                        ? stored.peers().names()
-                        : founders.members()
-                                .<Set<PeerId>>map(Membership::voters)
-                                .orElse(Set.of()));
+        if (stored.isMember()) {
+            peers.addAll(stored.peers().names());
+        } else {
+            founders.members().ifPresent(members -> peers.addAll(members.voters()));
+            peers.addAll(founding.inquiry().toAsk());
+        }
         peers.remove(context.self());
         return peers.stream().filter(this::isMissing).toList();
     }
@@ -208,16 +209,7 @@ public final class Invitations implements Duty {
         if (stored.isMember() || !backoff.isLongest()) {
             return;
         }
-        List<PeerId> silent = founding.takeSilent(others);
-        String problem = "";
-        if (!founding.boundOtherwise().isEmpty()) {
-            problem =
-                    "cannot form the group, because " + founding.boundOtherwise() + " have begun to form it with other"
-                            + " storages. If no founder is a member, stop all of them, delete their data and start them again";
-        } else if (!silent.isEmpty() && founders.setup().founders().isPresent() && !founding.knowsGroup()) {
-            problem = "waits for all voters to form the group; no reply yet from " + silent
-                    + ". If one of them has never run and cannot be started, start all others with the same formWithout";
-        }
+        String problem = founding.describeWait(others).orElse("");
         if (!problem.isEmpty() && !problem.equals(warned)) {
             LOG.warn("{}: {}", context.name(), problem);
         }

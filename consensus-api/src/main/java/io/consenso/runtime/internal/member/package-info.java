@@ -11,6 +11,9 @@
  * <p>A peer with other voters or settings answers {@code CONFIG_MISMATCH}. If that peer is a member, the new replica
  * halts. If both are new, both wait for the operator.
  *
+ * <p>A group can outgrow its founders. So an empty founder first asks the other processes that it knows ({@code
+ * FoundingInquiry}), and one that has founded a second group stops when it meets the real one ({@code SecondGroupGuard}).
+ *
  * <p>The record leaves out the names in {@code formWithout} if all other founders have the same set. When such a peer
  * appears later, the leader invites it and logs its id in one entry ({@code StorageNaming}).
  */

@@ -57,6 +57,16 @@ public final class AddressBook {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Returns this process and all peers that have an address. Returns none if the transport cannot list them. */
+    public Set<PeerId> knownPeers() {
+        try {
+            return transport.peers();
+        } catch (UnsupportedOperationException e) {
+            // The deprecated builder of replicas accepts such a transport.
+            return Set.of();
+        }
+    }
+
     /** Replaces the members of a group. */
     public synchronized void follow(String group, Membership members) {
         Map<PeerId, String> now = addressesIn(members);

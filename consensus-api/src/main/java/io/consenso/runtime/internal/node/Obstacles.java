@@ -45,6 +45,7 @@ public final class Obstacles {
         CONNECTION_REFUSED(Effect.WARNS, 30),
         SNAPSHOT_FAILS(Effect.WARNS, 3_600),
         PEER_MISSES_LOG(Effect.WARNS, 600),
+        MINORITY_CAN_FOUND(Effect.WARNS, Integer.MAX_VALUE),
         FETCH_FAILS(Effect.EXPLAINS, 600),
         FOUNDING_WAITS(Effect.EXPLAINS, 30),
         OTHER_GROUP(Effect.EXPLAINS, 30),

@@ -1,0 +1,110 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.member;
+
+import io.consenso.ForeignText;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.log.StartChecks;
+import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.node.Obstacles;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.Introduction;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+
+/**
+ * Protects a group that has outgrown its founders, which means that they are no longer a majority of its voters. Such a
+ * group keeps all its data if the founders lose their disks. But the empty founders found a second group if no member
+ * answers their {@link FoundingInquiry}. Loop lane only.
+ *
+ * <p>For example, a founds a group alone and adds b and c. From then on, a warns that it must be started with {@code join}.
+ * If it is not, loses its disk and starts while b and c cannot be reached, it founds a second group. When b reaches it
+ * again, a learns that the voters there are a, b and c. It stores that, halts, and does not start again.
+ *
+ * <p>Only a group that still depends on its founders gives way, and only to one that does not depend on them. So a former
+ * member of a group that has lost its majority does not stop a new one, and two groups never stop each other.
+ */
+final class SecondGroupGuard {
+    private static final Logger LOG = ForeignText.logger(SecondGroupGuard.class);
+
+    private final ReplicaContext context;
+    private final GroupSetup<?> setup;
+    private final ReplicaLog log;
+    private final StoredState stored;
+    private boolean warns;
+
+    SecondGroupGuard(ReplicaContext context, GroupSetup<?> setup, ReplicaLog log) {
+        this.context = context;
+        this.setup = setup;
+        this.log = log;
+        stored = log.stored();
+    }
+
+    /** Begins or ends the warning about the settings of this replica. */
+    void onMembers(Membership members) {
+        Set<PeerId> needed = new TreeSet<>(setup.foundersIfEmpty());
+        needed.removeAll(context.formWithout());
+        boolean isAtRisk =
+                stored.peers().isListed() && needed.contains(context.self()) && !isMajority(needed, members.voters());
+        if (isAtRisk && !warns) {
+            String warning = "the settings let " + needed + " found the group, but they are no longer a majority of its"
+                    + " voters. With empty disks, they could found a second group. Start " + context.self()
+                    + " with join from now on, or with an autopilot";
+            context.obstacles().report(Obstacles.Kind.MINORITY_CAN_FOUND, warning);
+            LOG.warn("{}: {}", context.name(), warning);
+        } else if (!isAtRisk && warns) {
+            context.obstacles().clear(Obstacles.Kind.MINORITY_CAN_FOUND);
+        }
+        warns = isAtRisk;
+    }
+
+    /** Throws if the report of another group shows that the group of this replica is a second one. */
+    void requireFirst(Greeting report) {
+        if (stored.isMember() && dependsOnFounders() && hasOutgrownFounders(report) && hasOtherOrigin(report)) {
+            stored.setRival(report.from());
+            // If this write fails, the peer reports its group again after the restart.
+            log.writeHardState();
+            throw new IllegalStateException(StartChecks.secondGroup(context.self(), report.from()));
+        }
+    }
+
+    /** An operator has begun each further history on purpose, with a restore or a recovery. */
+    private boolean dependsOnFounders() {
+        return group().getContinuationsCount() == 0
+                && isMajority(founders(), stored.peers().voters());
+    }
+
+    /** Returns whether the other group has had the founders of this one, or has them now, and can decide without them. */
+    private boolean hasOutgrownFounders(Greeting report) {
+        Introduction said = report.said();
+        boolean isRelated = GroupSetup.asFormed(said.getGroup()).equals(group())
+                || founders().stream().allMatch(report::lists);
+        List<String> names = founders().stream().map(PeerId::value).toList();
+        return isRelated && said.getVotersCount() > 0 && !isMajority(names, said.getVotersList());
+    }
+
+    /** A later history of the same group has the same id. */
+    private boolean hasOtherOrigin(Greeting report) {
+        return report.said().getGroupId() != context.identity().groupId()
+                || stored.record().contradicts(report.record());
+    }
+
+    private GroupConfig group() {
+        return stored.group().orElseThrow();
+    }
+
+    private Set<PeerId> founders() {
+        return stored.founders().orElseThrow().voters();
+    }
+
+    private static <T> boolean isMajority(Collection<T> some, Collection<T> voters) {
+        return 2 * voters.stream().filter(some::contains).count() > voters.size();
+    }
+}
