@@ -161,11 +161,10 @@ final class ReplicaGroups implements FaultTarget {
         if (!operators.isEmpty()) {
             endFormation();
         }
-        if (isFormed() && !operators.stream().allMatch(MembershipOperator::areAllFounders)) {
-            // The founders may be a minority by now. If all of them are empty, they form a second group.
-            joinWithEmptyDisk(peer);
-        } else {
-            first.loseDisk(peer);
+        boolean wasFormed = isFormed();
+        first.loseDisk(peer);
+        if (wasFormed) {
+            operators.forEach(operator -> operator.joinIfCutOff(peer));
         }
     }
 

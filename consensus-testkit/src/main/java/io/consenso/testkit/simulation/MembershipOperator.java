@@ -36,6 +36,9 @@ public final class MembershipOperator {
     /** After this time, the operator cancels a change whose new members have not caught up, and begins again. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(45);
 
+    /** Shorter than the time for which an empty founder asks the other processes. */
+    private static final Duration INQUIRY_TIMEOUT = Duration.ofSeconds(1);
+
     private final SimulatedCluster<?> cluster;
     private final PossibleVoters possible;
     private final Set<PeerId> removed = new TreeSet<>();
@@ -149,6 +152,28 @@ public final class MembershipOperator {
     /** Begins to make a node with a new disk a voter. Calls {@code replaceStorage} if the group knows the lost one. */
     public void diskReplaced(PeerId peer) {
         repairs.put(peer, Disk.NEW);
+    }
+
+    /**
+     * Watches a founder of a grown group that has restarted with an empty disk and unchanged settings. If it has not heard
+     * of the group after a second, it gets {@code join}, as its warning has advised. It would otherwise found a second
+     * group, because the library cannot tell members that are cut off from processes that have never run.
+     */
+    public void joinIfCutOff(PeerId peer) {
+        if (areAllFounders() || !cluster.founders().contains(peer)) {
+            return;
+        }
+        cluster.simulation().after(INQUIRY_TIMEOUT, () -> {
+            SimulatedNode node = cluster.node(peer);
+            StoredRecord record = StoredRecord.read(peer, node.disk().safeLog(cluster.name()));
+            if (record.isInGroup() || record.namesOtherStorageOf(peer)) {
+                count("empty founders that have found their group");
+            } else if (cluster.addJoining(peer) && node.isUp()) {
+                count("empty founders that were cut off");
+                node.kill();
+                node.restart();
+            }
+        });
     }
 
     /** Returns whether this node has not been a voter with a new disk since its disk was damaged. */

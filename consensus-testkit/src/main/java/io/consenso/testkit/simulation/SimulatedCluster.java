@@ -153,6 +153,11 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         return new TreeSet<>(voters.apply(peer(1)));
     }
 
+    /** Lets the member use {@code join} from its next start on. Returns false if it already does. */
+    boolean addJoining(PeerId peer) {
+        return joining.add(peer);
+    }
+
     /** Returns the engine with which this member would start now. */
     EngineFactory<?> engineOf(PeerId peer) {
         return engines.apply(peer);

@@ -42,6 +42,11 @@ record StoredRecord(boolean isInGroup, Optional<Long> storageId, Map<PeerId, Lon
         return listed != 0 ? listed : founders.getOrDefault(peer, 0L);
     }
 
+    /** Returns whether the replica is bound to a record that an earlier storage of it has helped to found. */
+    boolean namesOtherStorageOf(PeerId self) {
+        return founders.containsKey(self) && !storageId.equals(Optional.of(founders.get(self)));
+    }
+
     /** A damaged hard state says nothing. */
     static StoredRecord read(PeerId self, MemoryLog log) {
         Bytes hardState =
