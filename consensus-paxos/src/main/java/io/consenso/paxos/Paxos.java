@@ -67,12 +67,12 @@ public final class Paxos {
 
         @Override
         public int writeQuorum(Membership membership) {
-            return Quorums.of(membership, options).write();
+            return Quorums.of(membership.voters(), options).write();
         }
 
         @Override
         public int electionQuorum(Membership membership) {
-            return Quorums.of(membership, options).election();
+            return Quorums.of(membership.voters(), options).election();
         }
 
         @Override

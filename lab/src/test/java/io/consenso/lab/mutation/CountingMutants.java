@@ -137,6 +137,20 @@ final class CountingMutants {
                         "ReplacementWishes",
                         "|| Places.isGivenUp(place, members)",
                         "",
-                        "ReplacementWishTest#aVoterThatIsRemovedWhileItCatchesUpStaysOutsideAndSaysSo"));
+                        "ReplacementWishTest#aVoterThatIsRemovedWhileItCatchesUpStaysOutsideAndSaysSo"),
+                mutant(
+                        "outdated-survivor-continues-alone",
+                        "Only a voter that is in every quorum continues alone.",
+                        "SurvivingVoter",
+                        "!isInEveryQuorum(lost, members) || !keepsEveryQuorum(lost, progress)",
+                        "false",
+                        "SurvivingVoterTest#aSurvivorThatHasMissedTheEndOfAChangeDoesNotContinueAlone"),
+                mutant(
+                        "replaced-storage-continues-alone",
+                        "A storage that a member has reported as replaced does not continue alone.",
+                        "SurvivingVoter",
+                        "|| mismatches.advice().isPresent()",
+                        "",
+                        "SurvivingVoterTest#aReplacedDiskThatReturnsToAGrownGroupDoesNotContinueAlone"));
     }
 }

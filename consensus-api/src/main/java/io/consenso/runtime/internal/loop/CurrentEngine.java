@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.loop;
 
 import io.consenso.ForeignText;
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
@@ -26,11 +27,15 @@ import io.consenso.runtime.internal.repair.IdleEngine;
 import io.consenso.runtime.internal.repair.Repair;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.StoredDamage;
+import io.consenso.runtime.internal.repair.Takeover;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.LogNeed;
 import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.spi.Log;
+import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,7 +46,8 @@ import org.slf4j.Logger;
 
 /**
  * Holds the engine of a replica, and the state of the protocol after its last poll. The engine is idle until the replica
- * is a member, and a {@link Repair} takes its place while data is damaged. Loop lane only, unless a method says otherwise.
+ * is a member, and a {@link Repair} or a {@link Takeover} can take its place. Loop lane only, unless a method says
+ * otherwise.
  *
  * @param <M> the engine's message type
  */
@@ -197,19 +203,49 @@ public final class CurrentEngine<M> implements Duty {
 
     /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
     void beginIfMember() {
-        if (formation.isMember() && engine instanceof IdleEngine && repair == null) {
+        if (formation.isMember() && engine instanceof IdleEngine && !isRepairing()) {
             founders = log.stored().founders();
-            engine = setup.engine()
-                    .create(new EngineFactory.Boot(
-                            context.self(),
-                            log.stored().peers()::isSelf,
-                            founders.orElseThrow(),
-                            restored,
-                            log.stored().engine(),
-                            readAhead,
-                            context.host().random(),
-                            pacing.time(context.host().nanoTime())));
+            engine = setup.engine().create(boot(readAhead));
         }
+    }
+
+    private EngineFactory.Boot boot(LogView entries) {
+        return new EngineFactory.Boot(
+                context.self(),
+                log.stored().peers()::isSelf,
+                founders.orElseThrow(),
+                restored,
+                log.stored().engine(),
+                entries,
+                context.host().random(),
+                pacing.time(context.host().nanoTime()));
+    }
+
+    /**
+     * Begins to make this replica the only member, under its own storage id. The engine must have been polled since its
+     * last input. Returns false if that is not possible at the moment.
+     *
+     * @throws UnsupportedOperationException if the engine cannot continue alone
+     */
+    boolean takeOver() {
+        if (engine instanceof IdleEngine || !findSnapshot()) {
+            return engine instanceof Takeover;
+        }
+        EngineFactory.Boot boot = boot(log.tail());
+        Log.Batch change = setup.engine().continueAlone(boot, log.stored().storageId());
+        engine = new Takeover<>(log, change, progress, boot.nowNanos());
+        return true;
+    }
+
+    /** Selects the newest snapshot for the next engine, unless it is damaged or still being restored. */
+    private boolean findSnapshot() {
+        Optional<SnapshotMeta> newest = snapshots.store().latest().map(SnapshotStore.Stored::meta);
+        long index = newest.map(SnapshotMeta::index).orElse(0L);
+        boolean isUsable = log.tail().floor().index() <= index && index <= handedToApply;
+        if (isUsable) {
+            restored = newest;
+        }
+        return isUsable;
     }
 
     /** Returns the members that formed the group, if this replica is a member. Any thread. */
@@ -288,8 +324,9 @@ public final class CurrentEngine<M> implements Duty {
         return isInTransition ? State.BUSY : State.IDLE;
     }
 
+    /** Returns whether a repair or a takeover has the place of the engine. */
     boolean isRepairing() {
-        return repair != null;
+        return repair != null || engine instanceof Takeover;
     }
 
     void onLogNeed(PeerId from, LogNeed need) {
@@ -318,7 +355,7 @@ public final class CurrentEngine<M> implements Duty {
         return true;
     }
 
-    /** Starts a new engine if the repair is finished. It knows nothing of the last one, as after a restart. */
+    /** Starts a new engine after a repair or a takeover. It knows nothing of the last one, as after a restart. */
     void endRepair() {
         if (repair != null && repair.isFinished()) {
             LOG.warn("{}: has repaired its data", context.name());
@@ -328,6 +365,14 @@ public final class CurrentEngine<M> implements Duty {
             engine = new IdleEngine<>(progress);
             repair = null;
             beginIfMember();
+        } else if (engine instanceof Takeover<M> takeover && takeover.isFinished()) {
+            findSnapshot();
+            engine = new IdleEngine<>(progress);
+            beginIfMember();
+            // The state machine is ahead of the snapshot.
+            log.tail()
+                    .epochAt(handedToApply)
+                    .ifPresent(epoch -> engine.committedElsewhere(new LogPosition(handedToApply, epoch)));
         }
     }
 }

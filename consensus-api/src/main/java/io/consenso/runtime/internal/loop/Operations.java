@@ -104,7 +104,7 @@ final class Operations {
         changes =
                 new MembershipRequests(context, stored, invitations, protocol, groupEntries.versions(), apply::version);
         naming = new StorageNaming(stored.peers(), formation, groupEntries.versions(), apply::version);
-        wishes = new ReplacementWishes(context, stored, formation.introductions(), this::changeMembership);
+        wishes = new ReplacementWishes(context, protocol, log, formation, this::changeMembership, current::takeOver);
         space = new DiskSpace(context, protocol);
         transfer = new LeadershipTransfer(context, space);
         catchUp = new CatchUp(current, setup.kind());
@@ -241,6 +241,7 @@ final class Operations {
     void afterCommands(long nowNanos) {
         Engine<?> engine = current.get();
         Progress progress = current.progress();
+        wishes.proceed(progress, changes.isSubmitted());
         if (groupEntries.knowsVersion()) {
             changes.start(engine, progress);
         }

@@ -6,46 +6,76 @@ import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.Place;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Runs a {@link StorageReplacement} on the leader for a voter that was started with {@code replaceLostStorage}. The voter
  * stores its {@link Place} and keeps asking, so a later leader adds it if this one stops after the removal. Loop lane only.
+ *
+ * <p>No leader can remove one of two voters. The {@link SurvivingVoter} continues alone, and adds it again.
  */
 public final class ReplacementWishes {
     private static final Logger LOG = ForeignText.logger(ReplacementWishes.class);
 
+    /** Exceeds the longest pause between two wishes of a voter. */
+    private static final long WISH_LASTS_NANOS = Duration.ofSeconds(20).toNanos();
+
     private final ReplicaContext context;
     private final StoredState stored;
     private final Introductions introductions;
+    private final Invitations invitations;
+    private final SurvivingVoter survivor;
     private final StorageReplacement.Changes changes;
+    private final BooleanSupplier takeOver;
 
     /** Why the last attempt for a peer has failed. */
     private final Map<PeerId, String> failures = new ConcurrentHashMap<>();
 
     private final Map<PeerId, Attempt> attempts = new HashMap<>();
 
+    /** The voter that this replica has invited without a leader, until it answers. */
+    private @Nullable Returning invited;
+
+    /** The voter that this replica has removed without a leader, until it leads. */
+    private @Nullable Returning removed;
+
     private record Attempt(long storageId, CompletableFuture<?> result) {}
 
+    private record Returning(PeerId peer, long storageId, Place place) {}
+
+    /** @param takeOver begins to make this replica the only member, and returns whether it could */
     public ReplacementWishes(
             ReplicaContext context,
-            StoredState stored,
-            Introductions introductions,
-            StorageReplacement.Changes changes) {
+            EngineFactory<?> engine,
+            ReplicaLog log,
+            GroupFormation formation,
+            StorageReplacement.Changes changes,
+            BooleanSupplier takeOver) {
         this.context = context;
-        this.stored = stored;
-        this.introductions = introductions;
+        stored = log.stored();
+        introductions = formation.introductions();
+        invitations = formation.invitations();
+        survivor = new SurvivingVoter(context, engine, log, formation.mismatches());
         this.changes = changes;
+        this.takeOver = takeOver;
     }
 
     /**
@@ -55,15 +85,32 @@ public final class ReplacementWishes {
      */
     public void onGreeting(Greeting greeting, Progress progress, boolean isChanging) {
         Membership members = progress.membership();
-        attempts.values().removeIf(attempt -> attempt.result.isDone());
-        boolean isBusy = isChanging || members.change().isPresent() || !attempts.isEmpty();
+        boolean isBusy = isBusy(members, isChanging);
         PeerId peer = greeting.wishOf().orElse(greeting.from());
-        if (!members.contains(peer)) {
+        if (invited != null && invitations.answerOf(invited.peer).isPresent()) {
+            onAnswer(invited, progress);
+        } else if (!members.contains(peer)) {
             if (greeting.wishOf().isPresent() || greeting.asksForReplacement()) {
                 addAgain(peer, greeting, progress, isBusy);
             }
         } else if (greeting.wishOf().isEmpty() && greeting.asksForReplacement() && hasOtherStorage(greeting, members)) {
             replace(greeting, progress, isBusy);
+        }
+    }
+
+    private boolean isBusy(Membership members, boolean isChanging) {
+        attempts.values().removeIf(attempt -> attempt.result.isDone());
+        return isChanging || members.change().isPresent() || !attempts.isEmpty();
+    }
+
+    /** Adds the voter that this replica has removed on its own. That voter asks only the founders. */
+    public void proceed(Progress progress, boolean isChanging) {
+        Returning voter = removed;
+        if (voter != null && progress.role() == Role.LEADER) {
+            removed = null;
+            if (!progress.membership().contains(voter.peer) && !isBusy(progress.membership(), isChanging)) {
+                add(voter, progress.membership());
+            }
         }
     }
 
@@ -81,12 +128,65 @@ public final class ReplacementWishes {
                 && members.change()
                         .filter(change -> !change.isDecided() && change.voters().contains(peer))
                         .isPresent();
-        if (progress.role() != Role.LEADER || (running != null && running.storageId == wish.storageId())) {
+        if (survivor.blocksWrites(peer, members)
+                || (progress.leader().isEmpty() && survivor.blocksElections(peer, members))) {
+            replaceWithoutLeader(wish, progress);
+        } else if (progress.role() != Role.LEADER || (running != null && running.storageId == wish.storageId())) {
             return;
+        } else if (survivor.blocksElections(peer, members)) {
+            warn(
+                    peer,
+                    "the settings do not fit one voter less. While " + context.self() + " still leads, exchange " + peer
+                            + " for a voter with another name, in one change");
         } else if (isBeingAdded || (members.isVoter(peer) && !isBusy)) {
-            attempt(peer, wish, () -> new StorageReplacement(changes, peer).begin(members));
+            attempt(peer, wish.storageId(), () -> new StorageReplacement(changes, peer).begin(members));
         } else if (running == null) {
             warn(peer, isBusy ? "another change of the members is in progress" : "it is no voter; call replaceStorage");
+        }
+    }
+
+    /**
+     * Invites the voter first. Its answer shows that the wish is no late frame, and that it has stored its place.
+     * So it is added again even if this replica crashes after the removal.
+     */
+    private void replaceWithoutLeader(Greeting wish, Progress progress) {
+        PeerId peer = wish.from();
+        if (mayContinueAlone(peer, progress) && !invitations.isInvited(peer)) {
+            Place place = Places.offeredTo(peer, progress.membership()).orElseThrow();
+            invited = new Returning(peer, wish.storageId(), place);
+            invitations.invite(peer, progress.membership());
+        }
+    }
+
+    private boolean mayContinueAlone(PeerId lost, Progress progress) {
+        Optional<String> refusal = survivor.refusal(lost, progress);
+        refusal.ifPresent(reason -> warn(lost, reason));
+        return refusal.isEmpty()
+                && progress.leader().isEmpty()
+                && survivor.hasWaited(context.host().nanoTime());
+    }
+
+    private void onAnswer(Returning voter, Progress progress) {
+        boolean isSameStorage = invitations.answerOf(voter.peer).equals(OptionalLong.of(voter.storageId));
+        invitations.withdraw(Set.of(voter.peer));
+        invited = null;
+        if (!isSameStorage
+                || !stored.peers().isOther(voter.peer, voter.storageId)
+                || !mayContinueAlone(voter.peer, progress)) {
+            return;
+        }
+        try {
+            if (!takeOver.getAsBoolean()) {
+                warn(voter.peer, context.self() + " must first repair or restore its own data");
+            } else if (!voter.equals(removed)) {
+                removed = voter;
+                LOG.warn(
+                        "{}: continues alone until {} has its new storage, as its operator has asked",
+                        context.name(),
+                        voter.peer);
+            }
+        } catch (UnsupportedOperationException e) {
+            warn(voter.peer, e.getMessage() + "; restore a backup");
         }
     }
 
@@ -102,18 +202,23 @@ public final class ReplacementWishes {
                     .ifPresent(leader -> introductions.passWishOn(leader, peer, place));
             return;
         }
-        attempt(peer, wish, () -> {
-            String address = place.getAddress();
-            Membership requested =
-                    place.getWitness() ? members.withWitness(peer, address) : members.withVoter(peer, address);
+        add(new Returning(peer, wish.storageId(), place), members);
+    }
+
+    private void add(Returning voter, Membership members) {
+        attempt(voter.peer, voter.storageId, () -> {
+            String address = voter.place.getAddress();
+            Membership requested = voter.place.getWitness()
+                    ? members.withWitness(voter.peer, address)
+                    : members.withVoter(voter.peer, address);
             return changes.change(requested, Optional.empty(), false);
         });
     }
 
     /** A wish comes from another process, so one that would lead to invalid members must not halt this replica. */
-    private void attempt(PeerId peer, Greeting wish, Supplier<CompletableFuture<Membership>> change) {
+    private void attempt(PeerId peer, long storageId, Supplier<CompletableFuture<Membership>> change) {
         try {
-            follow(peer, wish.storageId(), change.get());
+            follow(peer, storageId, change.get());
         } catch (IllegalArgumentException e) {
             warn(peer, String.valueOf(e.getMessage()));
         }
@@ -123,6 +228,7 @@ public final class ReplacementWishes {
         attempts.put(peer, new Attempt(storageId, replacement.whenComplete((members, failure) -> {
             if (failure == null) {
                 failures.remove(peer);
+                context.obstacles().clear(Obstacles.Kind.PEER_MISSES_LOG, peer);
                 LOG.warn("{}: has replaced the lost storage of {}, as its operator has asked", context.name(), peer);
             } else {
                 warn(peer, String.valueOf(failure.getMessage()));
@@ -131,8 +237,16 @@ public final class ReplacementWishes {
     }
 
     private void warn(PeerId peer, String reason) {
+        String text = "cannot replace the lost storage of " + peer + " yet: " + reason;
+        long endsAt = context.host().nanoTime() + WISH_LASTS_NANOS;
+        context.obstacles()
+                .report(
+                        Obstacles.Kind.PEER_MISSES_LOG,
+                        peer,
+                        text,
+                        () -> context.host().nanoTime() < endsAt);
         if (!reason.equals(failures.put(peer, reason))) {
-            LOG.warn("{}: cannot replace the lost storage of {} yet: {}", context.name(), peer, reason);
+            LOG.warn("{}: {}", context.name(), text);
         }
     }
 }

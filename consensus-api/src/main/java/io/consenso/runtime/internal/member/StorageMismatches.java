@@ -111,8 +111,9 @@ public final class StorageMismatches {
     void onAnswer() {
         if (introductions.asksForReplacement()) {
             advice = Optional.of("waits until the leader has replaced the lost storage of " + context.self()
-                    + ". If this lasts, see the log of the leader. If " + context.self() + " is no member any more, add"
-                    + " it again. If the others are no majority without it, run consenso recover");
+                    + ". If this lasts, see the log of the leader, or the health of the other voters. If "
+                    + context.self()
+                    + " is no member any more, add it again. If no leader is elected, run consenso recover");
         }
     }
 

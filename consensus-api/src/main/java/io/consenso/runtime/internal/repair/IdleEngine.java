@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** An engine that does nothing. A replica uses it until it is a member of its group. */
-public sealed class IdleEngine<M> implements Engine<M> permits Repair {
+public sealed class IdleEngine<M> implements Engine<M> permits Repair, Takeover {
     private final Progress progress;
 
     public IdleEngine(Progress progress) {

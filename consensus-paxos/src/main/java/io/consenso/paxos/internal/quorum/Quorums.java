@@ -33,7 +33,7 @@ public final class Quorums {
 
     /** Throws {@link IllegalArgumentException} if the sizes in the options do not fit the members. */
     public static Quorums of(Membership membership, PaxosOptions options) {
-        Quorums quorums = of(membership.voters(), options);
+        Quorums quorums = strictly(membership.voters(), options);
         if (!fit(membership, options)) {
             throw new IllegalArgumentException(
                     "with the witnesses " + membership.witnesses() + ", a write needs more than " + quorums.write
@@ -42,8 +42,15 @@ public final class Quorums {
         return quorums;
     }
 
-    /** Throws {@link IllegalArgumentException} if the sizes in the options do not fit the number of voters. */
+    /**
+     * Throws {@link IllegalArgumentException} if the sizes in the options do not fit the number of voters. A sole voter is
+     * its own quorum. No request leads there against the sizes, but a replica that continues the group alone does.
+     */
     public static Quorums of(Set<PeerId> voters, PaxosOptions options) {
+        return voters.size() == 1 ? new Quorums(voters, usual(1)) : strictly(voters, options);
+    }
+
+    private static Quorums strictly(Set<PeerId> voters, PaxosOptions options) {
         return new Quorums(voters, options.quorums().orElse(usual(voters.size())));
     }
 

@@ -184,6 +184,18 @@ class AdoptionTest extends ReplicaTest {
         assertThat(cluster.halted().get(N1)).hasMessageContaining("has begun to form a group with [n2, n3]");
     }
 
+    @Test
+    void oneOfTwoVotersReturnsWithANewDiskOnceTheOtherIsUpgraded() {
+        stopWithNotes(2, 1, (self, note) -> Optional.of(note));
+
+        cluster.replaceDisk(N2);
+        restart(N1);
+        run(100);
+
+        runUntil(() -> members(N1).index() > 0 && replica(N2).health().isReady());
+        assertThat(propose(N2, "b")).isEqualTo(2);
+    }
+
     private void assertLogNamesAll() {
         run(100);
         runUntil(() -> cluster.peers().stream()
@@ -209,7 +221,11 @@ class AdoptionTest extends ReplicaTest {
 
     /** Leaves all replicas down. At its next start, each finds the hard state of an old build, with these notes. */
     private void stopWithNotes(long seed, BiFunction<PeerId, PeerStorage, Optional<PeerStorage>> notes) {
-        propose(start(3, seed), "a");
+        stopWithNotes(3, seed, notes);
+    }
+
+    private void stopWithNotes(int size, long seed, BiFunction<PeerId, PeerStorage, Optional<PeerStorage>> notes) {
+        propose(start(size, seed), "a");
         cluster.awaitConverged(SOON);
         cluster.peers().forEach(cluster::crash);
         Set<PeerId> rewritten = new HashSet<>();

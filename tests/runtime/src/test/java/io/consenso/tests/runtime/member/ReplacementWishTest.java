@@ -146,19 +146,6 @@ class ReplacementWishTest extends ReplicaTest {
         }
     }
 
-    /** The other voter cannot know that it is still one: it may be a disk that was replaced and has returned. */
-    @Test
-    void oneOfTwoVotersDoesNotReturnAndNamesTheRemedy() {
-        PeerId lost = start(2);
-        propose(lost, "a");
-
-        cluster.replaceDisk(lost);
-        run(30_000);
-
-        assertThat(cluster.leader()).isEmpty();
-        assertThat(replica(lost).health().problem().orElseThrow()).contains("consenso recover");
-    }
-
     @Test
     void aLeaderThatIsNoFounderAddsTheVoterAgain() {
         prepare(5, 1);
