@@ -46,7 +46,8 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      *
      * <p>Commands wait until it returns, so convert a large state in a {@linkplain MigratingState migration}; the call then
      * follows its last part. An exception halts the replica before the version takes effect. A corrected build continues
-     * at the same entry. Before {@link #restore}, it is only logged, because the snapshot replaces that state.
+     * at the same entry. The exception is only logged before the first command of a group, before {@link #restore}, and in
+     * entries below version 4 of the library.
      */
     default void versionRaised(int version) {}
 

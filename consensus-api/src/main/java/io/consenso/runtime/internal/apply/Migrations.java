@@ -8,6 +8,7 @@ import io.consenso.MigratingState;
 import io.consenso.MigrationStatus;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
+import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
@@ -51,6 +52,7 @@ public final class Migrations {
 
     private volatile Optional<String> failure = Optional.empty();
     private volatile boolean isWatched;
+    private boolean isRestored;
 
     Migrations(
             ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, @Nullable CommandEffects effects) {
@@ -187,6 +189,7 @@ public final class Migrations {
         if (version <= inEffect) {
             return;
         }
+        boolean isEmpty = !isRestored && machine instanceof SurroundedState<?> own && own.changes() == 0;
         try {
             if (Format.MIGRATIONS.isPartOf(logged)) {
                 withEffects("versionRaised", () -> machine.versionRaised(version));
@@ -195,7 +198,11 @@ public final class Migrations {
                 machine.versionRaised(version);
             }
         } catch (Exception e) {
-            throw halting("versionRaised", version, index, "correct it, or declare its work as a migration", e);
+            // Older builds go on after an exception, and an empty state has nothing that could stay unconverted.
+            if (e instanceof InvariantViolation || (Format.MIGRATIONS.isPartOf(logged) && !isEmpty)) {
+                throw halting("versionRaised", version, index, "correct it, or declare its work as a migration", e);
+            }
+            LOG.warn("{}: the state machine's versionRaised() threw at entry {}", context.name(), index, e);
         }
         reached(version, index);
     }
@@ -205,17 +212,19 @@ public final class Migrations {
         LOG.info("{}: the group has version {} of the application from entry {} on", context.name(), version, index);
     }
 
-    /** Runs a call whose effects and writes enter the digest. If it throws, the replica halts, so nothing is undone. */
+    /** Runs a call whose effects and writes enter the digest, unless it throws. */
     private void withEffects(String method, Runnable call) {
         if (effects == null) {
             call.run();
             return;
         }
         effects.begin();
+        boolean hasReturned = false;
         try {
             call.run();
+            hasReturned = true;
         } finally {
-            effects.end(true);
+            effects.end(hasReturned);
         }
         outcomes.endUpgrade(method);
     }
@@ -251,6 +260,7 @@ public final class Migrations {
         }
         migrated.addAll(header.getMigratedList());
         logged = group;
+        isRestored = true;
         if (version > inEffect) {
             announce(version, index);
         }

@@ -158,8 +158,12 @@ final class OpenTables {
             requireKeys(raised);
             indexes.requireUsable(batch);
         }
-        change.run();
-        storeVersion(raised);
+        try {
+            change.run();
+        } finally {
+            // After an exception, the replica either reaches this version, or halts and discards these files.
+            storeVersion(raised);
+        }
     }
 
     private void storeVersion(int reached) {

@@ -13,6 +13,7 @@ import io.consenso.MigratingState;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
+import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.internal.database.DatabaseMetrics;
@@ -119,7 +120,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     /**
      * Called when the version of the group rises, for small changes. Unlike {@link #versionRaised(int)}, it is not
-     * repeated for a state that has this version. If it throws, or writes more than a command may, the replica halts.
+     * repeated for a state that has this version. If it throws, or writes more than a command may, its writes are
+     * undone, and the replica usually halts; see {@link io.consenso.ReplicatedState#versionRaised}.
      *
      * @param tables their {@link Tables#version()} is still the earlier one, but they have the results of the {@link
      *     #migrationSteps}
@@ -263,7 +265,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     private void requireMigrated(int version, int raised) {
         if (!isMigratingAsked && plan().steps().keySet().stream().anyMatch(to -> to > version && to <= raised)) {
-            throw new IllegalStateException("the steps of " + getClass().getName()
+            throw new InvariantViolation("the steps of " + getClass().getName()
                     + " have not run; a state that wraps it must offer its MigratingState through feature()");
         }
     }

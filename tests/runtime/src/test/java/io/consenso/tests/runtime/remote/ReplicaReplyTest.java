@@ -145,11 +145,12 @@ class ReplicaReplyTest extends RemoteTest {
     }
 
     @Test
-    void aCheckedExceptionAtANewVersionHaltsTheReplica() {
-        options.version(2);
-        prepare(1, 1);
+    void aCheckedExceptionAtANewVersionHaltsAReplicaWithData() {
+        propose(start(1), "a");
         hooks(cluster.peer(1)).version = version -> Undeclared.raise(new EOFException());
-        cluster.start();
+        cluster.options(options.version(2).build());
+        cluster.crash(cluster.peer(1));
+        restart(cluster.peer(1));
         run(5_000);
 
         assertThat(cluster.halted().get(cluster.peer(1))).hasCauseInstanceOf(EOFException.class);
