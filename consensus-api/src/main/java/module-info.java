@@ -36,7 +36,8 @@ module io.consenso.api {
             io.consenso.coordination,
             io.consenso.shedlock;
     exports io.consenso.internal.disk to
-            io.consenso.storage.rocksdb;
+            io.consenso.storage.rocksdb,
+            io.consenso.testkit;
     exports io.consenso.internal.json to
             io.consenso.jackson2,
             io.consenso.jackson3;

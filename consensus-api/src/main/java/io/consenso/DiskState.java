@@ -15,9 +15,12 @@ import java.util.Optional;
  * sync and no applied index. It must not keep data anywhere else.
  *
  * <p><b>Disk errors.</b> Keep the first error of the disk, and return it from {@link #diskError}; this replica then halts. A
- * command may also throw an {@link java.io.IOError}. An exception does not halt, whatever its class or cause, because
- * parsers throw an {@link IOException} for bad input, too. It counts as the reply, and this replica then differs from the
- * others.
+ * command may also throw an {@link java.io.IOError}. An exception then does not halt, whatever its class or cause, because
+ * parsers throw an {@link IOException} for bad input, too. It counts as the reply.
+ *
+ * <p>If you do not override {@link #diskError}, this replica also halts if a command throws an {@code IOException}, or an
+ * exception that has one among its causes. Throw {@link ConsensusException.Rejected} for bad input, or all replicas would
+ * halt.
  *
  * <p>The methods are called one at a time, like the other methods of the state, unless they say otherwise.
  */

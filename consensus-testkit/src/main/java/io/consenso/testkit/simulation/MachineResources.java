@@ -7,6 +7,7 @@ import io.consenso.DiskState;
 import io.consenso.ReplicatedState;
 import io.consenso.StateView;
 import io.consenso.ViewableState;
+import io.consenso.internal.disk.PresumedDiskError;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,7 +50,9 @@ final class MachineResources {
     <T> Optional<T> feature(Class<T> type) {
         return machine.feature(type).map(found -> {
             if (type == DiskState.class) {
-                return type.cast(new WatchedFiles((DiskState) found));
+                DiskState files = (DiskState) found;
+                return type.cast(
+                        PresumedDiskError.isReportedBy(files) ? new ReportingFiles(files) : new WatchedFiles(files));
             }
             return type == ViewableState.class ? type.cast(watched((ViewableState) found)) : found;
         });
@@ -181,8 +184,19 @@ final class MachineResources {
         }
     }
 
-    private final class WatchedFiles implements DiskState {
-        private final DiskState files;
+    private final class ReportingFiles extends WatchedFiles {
+        ReportingFiles(DiskState files) {
+            super(files);
+        }
+
+        @Override
+        public Optional<IOException> diskError() {
+            return files.diskError();
+        }
+    }
+
+    private class WatchedFiles implements DiskState {
+        final DiskState files;
 
         WatchedFiles(DiskState files) {
             this.files = files;
@@ -210,11 +224,6 @@ final class MachineResources {
         @Override
         public boolean isIntact(String name, Path file) throws IOException {
             return files.isIntact(name, file);
-        }
-
-        @Override
-        public Optional<IOException> diskError() {
-            return files.diskError();
         }
 
         @Override

@@ -349,7 +349,8 @@ final class Applier {
             }
             Reply reply = block.isRejected(sequence)
                     ? Reply.rejection(isPaired ? companion : Admission.REFUSAL)
-                    : calls.apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
+                    : calls.apply(
+                            new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion, hasOwner);
             session.applied(sequence, reply);
             changedAt = index;
             if (replies != null) {

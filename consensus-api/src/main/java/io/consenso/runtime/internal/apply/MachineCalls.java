@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Admission;
@@ -48,7 +49,7 @@ final class MachineCalls {
                 break;
             }
             Command command = new Command(entry.index(), fired++, timeMillis, seed, 0, timer.command());
-            Reply reply = call(command, Bytes.EMPTY, timer);
+            Reply reply = call(command, Bytes.EMPTY, timer, false);
             outcomes.calls().end(command.payload(), reply);
         }
         return fired;
@@ -57,9 +58,11 @@ final class MachineCalls {
     /**
      * Applies a command. An exception of the state machine is an outcome like a reply. If it halted the replica, all
      * replicas would halt at this entry again after each restart.
+     *
+     * @param isAwaited whether a caller gets the reply from this replica
      */
-    Reply apply(Command command, Bytes companion) {
-        Reply reply = call(command, companion, null);
+    Reply apply(Command command, Bytes companion, boolean isAwaited) {
+        Reply reply = call(command, companion, null, isAwaited);
         outcomes.calls().end(command.payload(), reply);
         if (reply.isRejection() && reply.bytes().equals(Admission.REFUSAL)) {
             hasUnreadableLog |= outcomes.replay().covers(command.index(), command.timeMillis());
@@ -74,13 +77,14 @@ final class MachineCalls {
         return hasUnreadableLog;
     }
 
-    private Reply call(Command command, Bytes companion, @Nullable Timer timer) {
+    private Reply call(Command command, Bytes companion, @Nullable Timer timer, boolean isAwaited) {
         beginEffects();
         try {
             Bytes reply = Objects.requireNonNull(replication.apply(command, companion), "the reply is null");
             endEffects(true);
             return Reply.of(reply);
-        } catch (Exception e) {
+        } catch (Exception | PresumedDiskError thrown) {
+            Exception e = asOutcome(thrown, command.index(), command.timeMillis(), isAwaited);
             endEffects(false);
             if (timer != null) {
                 time.failures().add(timer, command.index(), e);
@@ -104,11 +108,22 @@ final class MachineCalls {
             call.run();
             endEffects(true);
             outcomes.calls().end(method);
-        } catch (Exception e) {
+        } catch (Exception | PresumedDiskError thrown) {
+            Exception e = asOutcome(thrown, index, Long.MIN_VALUE, false);
             endEffects(false);
             LOG.warn("{}: the state machine's {}() threw at entry {}", context.name(), method, index, e);
             outcomes.calls().fail(method, e);
         }
+    }
+
+    /** Throws an error of the disk, unless a seal can still show that the exception was the acknowledged outcome. */
+    private Exception asOutcome(Throwable thrown, long index, long timeMillis, boolean isAwaited) {
+        if (!(thrown instanceof PresumedDiskError error)) {
+            return (Exception) thrown;
+        } else if (isAwaited || !outcomes.tryLeaveToSeal(index, timeMillis, error)) {
+            throw error;
+        }
+        return error.thrown();
     }
 
     private void beginEffects() {

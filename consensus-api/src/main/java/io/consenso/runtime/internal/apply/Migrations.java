@@ -9,6 +9,7 @@ import io.consenso.MigrationStatus;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
@@ -279,7 +280,7 @@ public final class Migrations {
         }
         try {
             machine.versionRaised(version);
-        } catch (Exception e) {
+        } catch (Exception | PresumedDiskError e) {
             // The version has taken effect in the snapshot. Released programs may throw here, on their empty state.
             LOG.warn(
                     "{}: the state machine's versionRaised() threw on a state that the snapshot at {} replaces",

@@ -14,6 +14,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
 import io.consenso.internal.calls.Leases;
+import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
@@ -47,7 +48,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private SurroundedState(S state) {
         this.state = state;
         disk = find(DiskState.class).map(Disk::new);
-        views = find(ViewableState.class).map(own -> index -> call(() -> own.view(index)));
+        views = find(ViewableState.class).map(own -> index -> read(() -> own.view(index)));
         source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
         migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
         metrics = find(MetricSource.class);
@@ -67,8 +68,18 @@ abstract class SurroundedState<S extends ReplicatedState> {
                 .findFirst();
     }
 
-    /** Calls the state. Throws {@link IOError} in place of any outcome if the state has seen an error of its disk. */
+    /** Calls the state for the log. An exception can be an error of the disk, which must not become an outcome. */
     final <T> T call(Surroundings.Call<T, RuntimeException> code) {
+        try {
+            return read(code);
+        } catch (Exception e) {
+            disk.ifPresent(files -> files.requireNoErrorBehind(e));
+            throw e;
+        }
+    }
+
+    /** Calls the state. Throws {@link IOError} in place of any outcome if the state has seen an error of its disk. */
+    private <T> T read(Surroundings.Call<T, RuntimeException> code) {
         try {
             return surroundings.call(code);
         } finally {
@@ -102,6 +113,9 @@ abstract class SurroundedState<S extends ReplicatedState> {
         changes++;
         try {
             surroundings.runKeepingInterrupt(() -> state.versionRaised(version));
+        } catch (Exception e) {
+            disk.ifPresent(files -> files.requireNoErrorBehind(e));
+            throw e;
         } finally {
             disk.ifPresent(Disk::requireIntact);
         }
@@ -112,7 +126,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     }
 
     public Bytes query(Bytes query) {
-        return call(() -> state.query(query));
+        return read(() -> state.query(query));
     }
 
     public ReplicatedState.Snapshot snapshot() {
@@ -137,9 +151,11 @@ abstract class SurroundedState<S extends ReplicatedState> {
     /** The files of the state. {@code start()} opens them on the thread of the application. */
     private final class Disk implements DiskState {
         private final DiskState files;
+        private final boolean reportsErrors;
 
         Disk(DiskState files) {
             this.files = files;
+            reportsErrors = PresumedDiskError.isReportedBy(files);
         }
 
         @Override
@@ -177,6 +193,12 @@ abstract class SurroundedState<S extends ReplicatedState> {
             Optional<IOException> error = diskError();
             if (error.isPresent()) {
                 throw new IOError(error.get());
+            }
+        }
+
+        void requireNoErrorBehind(Exception thrown) {
+            if (!reportsErrors && PresumedDiskError.isBehind(thrown)) {
+                throw new PresumedDiskError(thrown);
             }
         }
 

@@ -88,6 +88,16 @@ public final class Outcomes {
         }
     }
 
+    /** Holds the replica until a seal confirms the failure of a call. Returns false unless the entry may have a seal. */
+    public boolean tryLeaveToSeal(long index, long timeMillis, Throwable failure) {
+        if (!hasSeals || trust.acceptsDifferences() || !replay.covers(index, timeMillis)) {
+            return false;
+        }
+        String text = "entry " + index + " fails on " + context.self() + " with " + failure.getMessage();
+        seals.suspect(new Mismatch(index, true, true, ForeignText.line(text)));
+        return true;
+    }
+
     /** Records that the entry which has begun is not applied now. */
     public void stall() {
         trust.setStalled(true);

@@ -17,6 +17,7 @@ import io.consenso.ReplicatedState.Snapshot;
 import io.consenso.StateMachine;
 import io.consenso.StateView;
 import io.consenso.ViewableState;
+import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.testkit.history.History;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
@@ -230,7 +231,8 @@ public final class CheckedMachine<S extends ReplicatedState> {
 
         private Object checked(Class<?> type, Object feature) {
             if (type == DiskState.class) {
-                return new CheckedFiles((DiskState) feature);
+                DiskState files = (DiskState) feature;
+                return PresumedDiskError.isReportedBy(files) ? new ReportingFiles(files) : new CheckedFiles(files);
             }
             if (type == ViewableState.class) {
                 return (ViewableState) index -> new SlowView(((ViewableState) feature).view(index));
@@ -271,8 +273,19 @@ public final class CheckedMachine<S extends ReplicatedState> {
         }
     }
 
-    private final class CheckedFiles implements DiskState {
-        private final DiskState files;
+    private final class ReportingFiles extends CheckedFiles {
+        ReportingFiles(DiskState files) {
+            super(files);
+        }
+
+        @Override
+        public Optional<IOException> diskError() {
+            return files.diskError();
+        }
+    }
+
+    private class CheckedFiles implements DiskState {
+        final DiskState files;
 
         CheckedFiles(DiskState files) {
             this.files = files;
@@ -307,11 +320,6 @@ public final class CheckedMachine<S extends ReplicatedState> {
         @Override
         public boolean isIntact(String name, Path file) throws IOException {
             return name.equals(HEADER) || files.isIntact(name, file);
-        }
-
-        @Override
-        public Optional<IOException> diskError() {
-            return files.diskError();
         }
 
         @Override

@@ -3,12 +3,11 @@
 package io.consenso.testkit.trial.internal.environment;
 
 import io.consenso.Bytes;
-import io.consenso.CodecException;
 import io.consenso.Command;
-import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
+import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.simulation.TemporaryFiles;
@@ -37,7 +36,6 @@ public final class StateDisks {
     private static final int COMMANDS_PER_FAILURE = 150;
     private static final int FAILURES_MAX = 3;
     private static final int COMMANDS_BEFORE_RESTART_MAX = 8;
-    private static final int CAUSES_MAX = 20;
 
     private static final String ON_FAILURE = "A replica whose disk fails must halt, or it skips the command and differs"
             + " from the others. Throw an IOError, or return the IOException from DiskState.diskError.";
@@ -85,7 +83,7 @@ public final class StateDisks {
     /** Returns whether a fault of this class has halted the running replica. */
     public boolean hasHalted(PeerId peer, Throwable cause) {
         Disk disk = disks.get(peer);
-        if (disk == null || !disk.hasFailed || !(cause instanceof Error || isOfDisk(cause))) {
+        if (disk == null || !disk.hasFailed || !(cause instanceof Error || PresumedDiskError.isBehind(cause))) {
             return false;
         }
         disk.hasHalted = true;
@@ -114,18 +112,6 @@ public final class StateDisks {
             }
         }
         return hints;
-    }
-
-    private static boolean isOfDisk(Throwable thrown) {
-        Throwable cause = thrown;
-        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {
-            if (cause instanceof IOException
-                    || cause instanceof ConsensusException.Rejected
-                    || cause instanceof CodecException) {
-                return cause instanceof IOException;
-            }
-        }
-        return false;
     }
 
     /** The files of the state machine of one process. */
@@ -215,9 +201,14 @@ public final class StateDisks {
 
         /** Returns whether the replica must halt for this exception of a command, so that it is no reply. */
         public boolean haltsFor(Exception thrown, ReplicatedState machine) {
+            boolean isOfDisk = hasFailed && PresumedDiskError.isBehind(thrown);
+            mustHalt |= isOfDisk
+                    && machine.feature(DiskState.class)
+                            .filter(files -> !PresumedDiskError.isReportedBy(files))
+                            .isPresent();
             if (halts(machine)) {
                 return true;
-            } else if (hasFailed && isOfDisk(thrown)) {
+            } else if (isOfDisk) {
                 throw new AssertionError(
                         "the disk of " + node.peer() + " failed in entry " + failedIn + ", and the state machine threw "
                                 + thrown.getClass().getSimpleName() + ", which counts as the reply. " + ON_FAILURE,
