@@ -540,8 +540,12 @@ public final class ReplicaOptions {
 
         /**
          * Sets whether this replica halts if a majority has other results than it has. By default, it does if the state
-         * machine is typed, lies on disk, or has views or effects. Otherwise it is only not ready. Any replica halts if its
-         * log gives other outcomes after a start than the acknowledged ones. With false, it only reports all differences.
+         * machine is typed, lies on disk, or has views or effects. It also halts if its log gives other outcomes after a
+         * start than the acknowledged ones. With false, it only reports all differences.
+         *
+         * <p>By default, a plain state machine only reports replies that differ, unless it has migrations, an admission
+         * codec or {@link #replyAfterSeal}. It halts if a command of its log is rejected after a start although it was
+         * acknowledged with a reply, or the reverse. Set true if its replies are deterministic.
          */
         public Builder haltOnDivergence(boolean halts) {
             haltOnDivergence = Optional.of(halts);

@@ -6,6 +6,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
+import io.consenso.MigratingState;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
@@ -127,7 +128,7 @@ public final class ApplyLane {
         lane = context.host().lane(context.name() + "-apply");
         time = GroupTime.of(context, lane, events::wake);
         Replay replay = new Replay(tail.lastIndex(), host.wallMillis(), events::hasCaughtUp);
-        Outcomes outcomes = new Outcomes(context, replay, events::mismatchChanged);
+        Outcomes outcomes = new Outcomes(context, isPlain(), replay, events::mismatchChanged);
         trust = outcomes.trust();
         features = new StateFeatures(context, replication, outcomes, time, this::logMillis, new FromCheck());
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
@@ -159,6 +160,14 @@ public final class ApplyLane {
             keepLeases();
         }
         requests.onLeasesDeclared(this::keepHiddenLeases);
+    }
+
+    private boolean isPlain() {
+        ReplicatedState machine = replication.state();
+        return !StateFeatures.hasAny(machine)
+                && machine.feature(MigratingState.class).isEmpty()
+                && machine.feature(Leases.class).isEmpty()
+                && replication.newAdmission(context.name()).isEmpty();
     }
 
     private void keepHiddenLeases() {

@@ -54,9 +54,7 @@ public final class StateFeatures {
                                 time.timers(),
                                 logMillis));
         views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
-        isAny = source.isPresent()
-                || views.isPresent()
-                || state.feature(DiskState.class).isPresent();
+        isAny = hasAny(state);
         check = new StateCheck(context, state, views, effects, events);
         this.time = time;
         consumers = new Consumers(context, feed());
@@ -68,6 +66,12 @@ public final class StateFeatures {
             }
             throw t;
         }
+    }
+
+    static boolean hasAny(ReplicatedState state) {
+        return state.feature(EffectSource.class).isPresent()
+                || state.feature(ViewableState.class).isPresent()
+                || state.feature(DiskState.class).isPresent();
     }
 
     private static CommandEffects attach(EffectSource source, CommandEffects effects) {

@@ -6,6 +6,8 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ForeignText;
 import io.consenso.Version;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.digest.Trust.Tolerance;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.LogView;
@@ -33,13 +35,22 @@ public final class Outcomes {
     private boolean isFirstEntry;
     private boolean hasWarned;
 
-    /** @param mismatchChanged called when a seal begins or ends a mismatch */
-    public Outcomes(ReplicaContext context, Replay replay, Runnable mismatchChanged) {
+    /**
+     * @param isPlain whether the state machine has none of the features that need deterministic replies
+     * @param mismatchChanged called when a seal begins or ends a mismatch
+     */
+    public Outcomes(ReplicaContext context, boolean isPlain, Replay replay, Runnable mismatchChanged) {
         this.context = context;
         this.replay = replay;
-        trust = new Trust(!context.options().haltOnDivergence().orElse(true));
+        trust = new Trust(tolerance(context.options(), isPlain));
         seals = new Seals(context, trust, replay, mismatchChanged);
         preview = new SealPreview(context.name(), digest, replay);
+    }
+
+    private static Tolerance tolerance(ReplicaOptions options, boolean isPlain) {
+        return options.haltOnDivergence()
+                .map(halts -> halts ? Tolerance.NONE : Tolerance.ALL)
+                .orElse(isPlain && !options.replyAfterSeal() ? Tolerance.REPLIES : Tolerance.NONE);
     }
 
     public RunningDigest digest() {
@@ -165,7 +176,7 @@ public final class Outcomes {
 
     /** Returns whether a seal may still refute the state that the replica had at this index. */
     public boolean awaitsSeal(long index) {
-        return !trust.acceptsDifferences() && seals.hasUnsealedUpTo(index);
+        return trust.tolerance() != Tolerance.ALL && seals.hasUnsealedUpTo(index);
     }
 
     /** Continues with the digest of a snapshot. */

@@ -161,8 +161,14 @@ public final class Seals {
             if (index < base.index()) {
                 continue;
             }
-            if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
-                trust.setMismatch(describe(index, digest, sealed.calls(), build));
+            if (digest != base.digest() && endsTolerance(sealed)) {
+                trust.setOtherRejection(describe(index, digest, sealed.calls(), build));
+            } else if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
+                Mismatch found = describe(index, digest, sealed.calls(), build);
+                trust.setMismatch(found);
+                if (trust.acceptsDifferences()) {
+                    LOG.error("{}: {}; it goes on, because haltOnDivergence is not true", context.name(), found.text());
+                }
             } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
                 trust.setMismatch(null);
             }
@@ -171,6 +177,23 @@ public final class Seals {
         if (unsealed.isEmpty() && base.heapBytes() > 0) {
             base = EntryOutcome.withoutCalls(base.index(), base.timeMillis(), base.digest());
         }
+    }
+
+    /** Returns whether other replies were accepted so far, but only one side has rejected a command of this entry. */
+    private boolean endsTolerance(SealReader.SealedEntry sealed) throws MalformedFrameException {
+        if (trust.tolerance() != Trust.Tolerance.REPLIES
+                || !trust.acceptsDifferences()
+                || sealed.index() != base.index()) {
+            return false;
+        }
+        SealReader reader = new SealReader(sealed.calls());
+        for (int i = 0; i < base.calls().size() && reader.hasMore(); i++) {
+            boolean isRejected = base.calls().get(i).replyBytes() == CallOutcome.REJECTED;
+            if (isRejected != (SealedCall.read(reader).kind() == SealWriter.REJECTED)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The first mismatch describes a difference best, so only a stronger one replaces it. */
@@ -192,9 +215,6 @@ public final class Seals {
         String text = found.orElseGet(() -> "the entries up to " + index + " were acknowledged with the digest "
                 + Integer.toHexString(digest) + ", but " + context.self() + " computes "
                 + Integer.toHexString(base.digest()));
-        if (trust.acceptsDifferences()) {
-            LOG.error("{}: {}; it goes on, because haltOnDivergence is false", context.name(), text);
-        }
         return new Mismatch(index, found.isPresent(), isBinding(index, build), text);
     }
 

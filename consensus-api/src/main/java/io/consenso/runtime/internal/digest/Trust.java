@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Seals} reports a mismatch, which holds the replica at once. A {@link Dispute} then decides. Any thread.
  */
 public final class Trust {
-    /** Whether the application has chosen to go on in spite of differences. */
-    private final boolean acceptsDifferences;
+    private final Tolerance tolerance;
+
+    /** Whether a command was rejected only here or only in a seal. It ends with the mismatch. */
+    private volatile boolean hasOtherRejection;
 
     private volatile @Nullable Mismatch mismatch;
     private volatile Ruling ruling = Ruling.NONE;
@@ -21,6 +23,16 @@ public final class Trust {
 
     /** The entries at which the digest has begun anew since the start. Only a new version adds one. */
     private volatile List<Long> beginnings = List.of();
+
+    /** The differences that a replica only reports. */
+    enum Tolerance {
+        NONE,
+
+        /** Those in the content of replies, which need not follow from the state. */
+        REPLIES,
+
+        ALL
+    }
 
     /**
      * What a dispute has decided.
@@ -42,23 +54,23 @@ public final class Trust {
         static final Ruling NONE = new Ruling(null, false, false, false, false, Optional.empty());
     }
 
-    public Trust(boolean acceptsDifferences) {
-        this.acceptsDifferences = acceptsDifferences;
+    Trust(Tolerance tolerance) {
+        this.tolerance = tolerance;
     }
 
     /** Returns whether replies, answers and events may come from the state. */
     public boolean mayServe() {
-        return acceptsDifferences || (openMismatch() == null && !ruling.isHeld);
+        return acceptsDifferences() || (openMismatch() == null && !ruling.isHeld);
     }
 
     /** Returns whether a snapshot may replace the last one, from which another build can still reach the right state. */
     public boolean mayTakeSnapshot() {
-        return acceptsDifferences || (mayServe() && !ruling.isNewBuild);
+        return acceptsDifferences() || (mayServe() && !ruling.isNewBuild);
     }
 
     /** Returns whether a peer may copy the state. */
     public boolean isUndisputed() {
-        return acceptsDifferences || (mayTakeSnapshot() && !ruling.isDisputed);
+        return acceptsDifferences() || (mayTakeSnapshot() && !ruling.isDisputed);
     }
 
     /** Returns whether the digest may begin anew. No later seal could correct one that this replica has overruled. */
@@ -78,18 +90,29 @@ public final class Trust {
     }
 
     boolean maySeal() {
-        return acceptsDifferences || (mayServe() && !ruling.isWrong);
+        return acceptsDifferences() || (mayServe() && !ruling.isWrong);
     }
 
     /** Returns why the replica is not ready, if that is because it differs. */
     public Optional<String> problem() {
-        return acceptsDifferences
+        return acceptsDifferences()
                 ? Optional.empty()
                 : ruling.problem.or(() -> Optional.ofNullable(openMismatch()).map(Mismatch::text));
     }
 
+    Tolerance tolerance() {
+        return tolerance;
+    }
+
+    /** Returns whether the replica goes on in spite of the differences that are known now. */
     boolean acceptsDifferences() {
-        return acceptsDifferences;
+        return tolerance == Tolerance.ALL || (tolerance == Tolerance.REPLIES && !hasOtherRejection);
+    }
+
+    /** Records a mismatch in which only one side has rejected a command. */
+    void setOtherRejection(Mismatch found) {
+        mismatch = found;
+        hasOtherRejection = true;
     }
 
     @Nullable
@@ -101,11 +124,14 @@ public final class Trust {
     @Nullable
     Mismatch openMismatch() {
         Mismatch found = mismatch;
-        return found == null || acceptsDifferences || found.equals(ruling.excused) ? null : found;
+        return found == null || acceptsDifferences() || found.equals(ruling.excused) ? null : found;
     }
 
     void setMismatch(@Nullable Mismatch found) {
         mismatch = found;
+        if (found == null) {
+            hasOtherRejection = false;
+        }
     }
 
     Ruling ruling() {

@@ -64,6 +64,7 @@ public final class SoleReplica implements AutoCloseable {
     /** The replica takes no snapshot by itself. */
     private static final ReplicaOptions OPTIONS = ReplicaOptions.builder()
             .servesClients(true)
+            .haltOnDivergence(true)
             .snapshotEvery(UNLIMITED, UNLIMITED, FOR_EVER)
             .build();
 

@@ -1,0 +1,141 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.tests.runtime.fixture.ReplicaTest;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests a plain state machine whose states are equal, but whose replies never are. */
+class PlainRepliesTest extends ReplicaTest {
+    private long replies;
+
+    private PeerId startDiffering(int size) {
+        PeerId leader = start(size);
+        cluster.peers().forEach(peer -> hooks(peer).reply = reply -> Bytes.ofLong(++replies));
+        propose(leader, "a");
+        run(500);
+        propose(leader, "b");
+        run(12_000);
+        return leader;
+    }
+
+    private void restartAll() {
+        cluster.options(options.build());
+        cluster.peers().forEach(cluster::crash);
+        cluster.peers().forEach(cluster::restart);
+        run(12_000);
+    }
+
+    private void assertAllServe() {
+        cluster.peers().forEach(peer -> propose(peer, "c"));
+        run(5_000);
+        for (PeerId peer : cluster.peers()) {
+            assertThat(replica(peer).health().problem()).isEmpty();
+            assertThat(texts(peer)).isEqualTo(texts(cluster.peer(1)));
+        }
+    }
+
+    private void rejectOnAll(String payload) {
+        cluster.peers()
+                .forEach(peer -> hooks(peer).apply = command -> {
+                    if (command.payload().toUtf8().equals(payload)) {
+                        throw new ConsensusException.Rejected("unknown command");
+                    }
+                });
+    }
+
+    @Test
+    void allReportTheDifferenceStayReadyAndGiveABackup() {
+        options.servesClients(true);
+        PeerId leader = startDiffering(3);
+        assertAllServe();
+        assertThat(replica(leader).divergences()).isNotEmpty();
+
+        SimulatedNode remote = node(PeerId.of("remote"));
+        remote.start();
+        run(1);
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        cluster.await(
+                remote.call(() -> Client.open(remote.transport(), GROUP, ClientOptions.defaults(), remote.host())
+                        .admin()
+                        .backup(backup)),
+                SOON);
+        assertThat(backup.size()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aReplayGoesOnAndTheVersionRises(int size) {
+        startDiffering(size);
+        options.version(2);
+        restartAll();
+
+        assertAllServe();
+        assertThat(cluster.status(cluster.peer(1)).version().application()).isEqualTo(2);
+    }
+
+    @Test
+    void snapshotsAreTakenAndAMemberFetchesOne() {
+        options.snapshotEvery(5, 1 << 20, Duration.ofHours(1)).trailingEntries(0);
+        PeerId leader = startDiffering(3);
+        PeerId absent = others(leader).get(0);
+        cluster.crash(absent);
+        proposeMany(leader, 100, "x");
+        run(1_000);
+        restart(absent);
+
+        assertAllServe();
+        assertThat(hooks(absent).restores).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aReplyThatBecomesARejectionHaltsAndTheFormerBuildReturns(int size) {
+        startDiffering(size);
+        rejectOnAll("b");
+        options.snapshotEvery(1, 1, Duration.ofMillis(1));
+        restartAll();
+        assertThat(cluster.halted())
+                .hasSize(size)
+                .allSatisfy((peer, cause) -> assertThat(cause).hasMessageContainingAll("'b'", "the rejection"));
+
+        rejectOnAll("");
+        restartAll();
+        assertAllServe();
+        assertThat(texts(cluster.peer(1))).startsWith("a", "b");
+    }
+
+    @Test
+    void aRejectionThatBecomesAReplyHalts() {
+        PeerId only = startDiffering(1);
+        rejectOnAll("refused");
+        assertThat(failureOf(send(only, "refused"))).isInstanceOf(ConsensusException.Rejected.class);
+        run(500);
+        rejectOnAll("");
+        restartAll();
+
+        assertThat(cluster.halted().get(only)).hasMessageContaining("acknowledged with a rejection");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOptionMakesEachReplyCount(boolean waitsForSeal) {
+        PeerId only = startDiffering(1);
+        options = waitsForSeal ? options.replyAfterSeal(true) : options.haltOnDivergence(true);
+        restartAll();
+
+        assertThat(cluster.halted().get(only)).hasMessageContaining("'a'");
+    }
+}
