@@ -158,7 +158,15 @@ public final class ReplicaOptions {
     }
 
     public boolean snapshotOnClose() {
-        return set.snapshotOnClose;
+        return set.snapshotOnClose.orElseGet(() -> !postponesSnapshots());
+    }
+
+    /** An application that has put off all snapshots may have no working {@code snapshot} and {@code restore}. */
+    private boolean postponesSnapshots() {
+        Builder defaults = builder();
+        return set.snapshotEntries > defaults.snapshotEntries
+                && set.snapshotBytes > defaults.snapshotBytes
+                && set.snapshotInterval.compareTo(defaults.snapshotInterval) > 0;
     }
 
     public Duration sleepAfter() {
@@ -274,7 +282,7 @@ public final class ReplicaOptions {
         private int version = 1;
         private int libraryVersion = Format.NEWEST;
         private boolean compressSnapshots;
-        private boolean snapshotOnClose = true;
+        private Optional<Boolean> snapshotOnClose = Optional.empty();
         private Duration sleepAfter = Duration.ofSeconds(15);
         private int groupsAtFullSpeed = 128;
         private boolean servesClients;
@@ -452,10 +460,12 @@ public final class ReplicaOptions {
 
         /**
          * Sets whether {@link Replica#close} takes a snapshot if that is quick, so that the next start applies no command
-         * again. Turn it off in a test that must apply the log. Default: true.
+         * again. Turn it off in a test that must apply the log. Default: true, unless all three values of {@link
+         * #snapshotEvery} are above their defaults. The first snapshot of a replica is not taken then if the state machine
+         * writes nothing into it.
          */
         public Builder snapshotOnClose(boolean takes) {
-            snapshotOnClose = takes;
+            snapshotOnClose = Optional.of(takes);
             return this;
         }
 

@@ -15,6 +15,7 @@ import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
+import io.consenso.runtime.internal.snapshot.NonEmptySnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotCodec;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.snapshot.SnapshotWriter;
@@ -282,7 +283,7 @@ public final class StateCapture {
         ReplicatedState.Snapshot state;
         try {
             header = applier.capture().toBuilder().setLogBytes(trigger.bytes()).build();
-            state = live.isPresent() ? live.get().capture(applier.version(), machine) : machine.snapshot();
+            state = live.isPresent() ? live.get().capture(applier.version(), machine) : stream();
         } catch (Throwable t) {
             trigger.failed(host.nanoTime());
             LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
@@ -299,6 +300,11 @@ public final class StateCapture {
             long index = applied.index();
             after(SEAL_WAIT_NANOS, self -> self.endWait(index));
         }
+    }
+
+    private ReplicatedState.Snapshot stream() {
+        boolean isFirstAtClose = last != null && store.latest().isEmpty();
+        return isFirstAtClose ? new NonEmptySnapshot(machine.snapshot()) : machine.snapshot();
     }
 
     private void endWait(long index) {

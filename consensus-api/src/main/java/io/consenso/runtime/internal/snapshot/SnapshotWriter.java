@@ -85,11 +85,14 @@ public final class SnapshotWriter {
                 obstacles.clear(Obstacles.Kind.SNAPSHOT_FAILS);
                 checkpoints.forEach(future -> callbacks.complete(() -> future.complete(newest)));
             } catch (Throwable t) {
-                if (!isAbandoned) {
+                boolean isEmpty = t instanceof NonEmptySnapshot.EmptyException;
+                if (isEmpty) {
+                    LOG.info("{}: stops without a snapshot, because the state machine has written nothing", name);
+                } else if (!isAbandoned) {
                     LOG.warn("{}: writing the snapshot at {} failed; retrying later", name, meta.index(), t);
                     obstacles.report(Obstacles.Kind.SNAPSHOT_FAILS, explain(t));
                 }
-                Throwable failure = isAbandoned ? ReplicaContext.closedFault() : t;
+                Throwable failure = isAbandoned || isEmpty ? ReplicaContext.closedFault() : t;
                 checkpoints.forEach(future -> callbacks.fail(future, failure));
             } finally {
                 release(state);

@@ -1,0 +1,104 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState.Snapshot;
+import io.consenso.StateMachine;
+import io.consenso.tests.runtime.fixture.ClusterTest;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a planned stop loses nothing of a state machine that relies on its log, and cannot restore a snapshot. */
+class StubSnapshotTest extends ClusterTest<StateMachine> {
+    private Supplier<Snapshot> snapshot = () -> Bytes.ofLong(0)::writeTo;
+    private int restores;
+
+    @Override
+    public StateMachine machine(PeerId peer) {
+        return new StateMachine() {
+            private long count;
+
+            @Override
+            public Bytes apply(Command command) {
+                return Bytes.ofLong(++count);
+            }
+
+            @Override
+            public Bytes query(Bytes query) {
+                return Bytes.ofLong(count);
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return snapshot.get();
+            }
+
+            @Override
+            public void restore(InputStream in) {
+                restores++;
+            }
+        };
+    }
+
+    @Override
+    public void forget() {}
+
+    /** Returns the reply to the second command, which follows a planned restart. */
+    private long countAcrossARestart() {
+        PeerId only = start(1, 1);
+        cluster.await(send(only, "first"), SOON);
+        node(only).run(cluster.replica(only).orElseThrow()::close);
+        run(3_000);
+        cluster.crash(only);
+        cluster.restart(only);
+        run(1);
+        return cluster.await(send(only, "second"), SOON).toLong();
+    }
+
+    private void turnSnapshotsOff() {
+        options.snapshotEvery(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(365));
+    }
+
+    @Test
+    void closeTakesNoSnapshotIfSnapshotsAreTurnedOff() {
+        turnSnapshotsOff();
+        assertThat(countAcrossARestart()).isEqualTo(2);
+    }
+
+    @Test
+    void theOptionStillAsksForOne() {
+        turnSnapshotsOff();
+        options.snapshotOnClose(true);
+        countAcrossARestart();
+        assertThat(restores).isEqualTo(1);
+    }
+
+    @Test
+    void rarerSnapshotsAreNotTurnedOff() {
+        options.snapshotEvery(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofHours(1));
+        countAcrossARestart();
+        assertThat(restores).isEqualTo(1);
+    }
+
+    @Test
+    void anEmptySnapshotIsNotStored() {
+        snapshot = () -> OutputStream::flush;
+        assertThat(countAcrossARestart()).isEqualTo(2);
+    }
+
+    @Test
+    void aSnapshotThatThrowsLeavesTheLog() {
+        snapshot = () -> {
+            throw new UnsupportedOperationException("no snapshots");
+        };
+        assertThat(countAcrossARestart()).isEqualTo(2);
+    }
+}
