@@ -14,6 +14,8 @@ import java.util.OptionalLong;
  * NodeOptions} applies in addition.
  */
 public final class ReplicaOptions {
+    private static final long FEED_BYTES = 16L << 20;
+
     private final Builder set;
 
     private ReplicaOptions(Builder set) {
@@ -174,7 +176,7 @@ public final class ReplicaOptions {
     }
 
     public long feedBytesMax() {
-        return set.feedBytesMax;
+        return set.feedBytesMax.orElse(FEED_BYTES);
     }
 
     /** Returns empty if events on disk are kept for any time. */
@@ -183,7 +185,15 @@ public final class ReplicaOptions {
     }
 
     public long feedRetentionBytes() {
-        return set.feedRetentionBytes.orElse(set.feedRetention.isPresent() ? Long.MAX_VALUE : 1L << 30);
+        if (!hasDefaultRetention()) {
+            return set.feedRetentionBytes.orElse(Long.MAX_VALUE);
+        }
+        return Math.max(FEED_BYTES, set.feedBytesMax.orElse(1L << 30));
+    }
+
+    /** Returns whether neither {@link #feedRetention} nor {@link #feedRetentionBytes} was set. */
+    boolean hasDefaultRetention() {
+        return set.feedRetention.isEmpty() && set.feedRetentionBytes.isEmpty();
     }
 
     public long consumerBacklogBytesMax() {
@@ -286,7 +296,7 @@ public final class ReplicaOptions {
         private Duration sleepAfter = Duration.ofSeconds(15);
         private int groupsAtFullSpeed = 128;
         private boolean servesClients;
-        private long feedBytesMax = 16L << 20;
+        private OptionalLong feedBytesMax = OptionalLong.empty();
         private Optional<Duration> feedRetention = Optional.empty();
         private OptionalLong feedRetentionBytes = OptionalLong.empty();
         private long consumerBacklogBytesMax = 4L << 30;
@@ -505,7 +515,7 @@ public final class ReplicaOptions {
          * disk; see {@link #feedRetentionBytes}.
          */
         public Builder feedBytesMax(long bytes) {
-            feedBytesMax = bytes;
+            feedBytesMax = OptionalLong.of(bytes);
             return this;
         }
 
@@ -520,7 +530,11 @@ public final class ReplicaOptions {
 
         /**
          * Sets how many bytes of events a {@code RocksStateMachine} keeps on disk, before compression. They are part of
-         * each snapshot and backup. Default: 1 GiB, or no limit if {@link #feedRetention} is set.
+         * each snapshot and backup. If only {@link #feedRetention} is set, there is no limit.
+         *
+         * <p>If neither is set, the limit is {@link #feedBytesMax} if that is set, but at least 16 MiB. Otherwise it is 1 GiB,
+         * or less on a small volume: beyond 16 MiB, events take at most a quarter of the space that would be free without
+         * them. These defaults never shrink a feed that a start finds on the disk.
          */
         public Builder feedRetentionBytes(long bytes) {
             feedRetentionBytes = OptionalLong.of(bytes);
@@ -601,9 +615,10 @@ public final class ReplicaOptions {
             }
             requirePositive("sleepAfter", sleepAfter.toNanos());
             requirePositive("groupsAtFullSpeed", groupsAtFullSpeed);
-            requirePositive("feedBytesMax", feedBytesMax);
-            if (feedBytesMax > 1L << 30) {
-                throw new IllegalArgumentException("feedBytesMax must be at most 1 GiB, is " + feedBytesMax);
+            long feedBytes = feedBytesMax.orElse(FEED_BYTES);
+            requirePositive("feedBytesMax", feedBytes);
+            if (feedBytes > 1L << 30) {
+                throw new IllegalArgumentException("feedBytesMax must be at most 1 GiB, is " + feedBytes);
             }
             feedRetention.ifPresent(age -> requirePositive("feedRetention", age.toMillis()));
             feedRetentionBytes.ifPresent(bytes -> requirePositive("feedRetentionBytes", bytes));

@@ -107,6 +107,7 @@ final class ReplicaSettings {
                 formWithout,
                 replaceLostStorage,
                 options.hasDefaultTrailing(),
+                options.hasDefaultRetention(),
                 callbacks,
                 new KnownIdentity(),
                 new Obstacles(host));

@@ -119,6 +119,10 @@ final class DiskEvents implements OlderEvents {
         return bytes;
     }
 
+    long bytesAfterOldestRun() {
+        return runs.isEmpty() ? 0 : bytes - runs.getFirst().bytes();
+    }
+
     /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. */
     long oldestMillis() {
         return runs.isEmpty() ? Long.MAX_VALUE : runs.getFirst().firstMillis();

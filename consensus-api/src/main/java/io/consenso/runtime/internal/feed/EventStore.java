@@ -27,7 +27,7 @@ final class EventStore {
 
     private final String name;
     private final long heapBytesMax;
-    private final long retentionBytes;
+    private final RetentionBytes retention;
     private final long retentionMillis;
     private final BooleanSupplier hasReaders;
     private final Overflow.FileSource files;
@@ -58,13 +58,14 @@ final class EventStore {
     EventStore(
             String name,
             ReplicaOptions options,
+            RetentionBytes retention,
             Host host,
             Host.Lane lane,
             BooleanSupplier hasReaders,
             Overflow.FileSource files) {
         this.name = name;
         heapBytesMax = options.feedBytesMax();
-        retentionBytes = options.feedRetentionBytes();
+        this.retention = retention;
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
         this.files = files;
@@ -85,7 +86,8 @@ final class EventStore {
             }
         }
         unpublishedBytes += kept.bytes() - before;
-        if (unpublishedBytes > (disk == null ? heapBytesMax : retentionBytes) / 2 && hasReaders.getAsBoolean()) {
+        long bytesMax = disk == null ? heapBytesMax : retention.limit(disk.bytes());
+        if (unpublishedBytes > bytesMax / 2 && hasReaders.getAsBoolean()) {
             burst.reach(unpublishedBytes);
         }
         evict();
@@ -174,7 +176,11 @@ final class EventStore {
     /** Drops the events of a feed on disk that have passed the retention at this log time. */
     void dropExpired(long logMillis) {
         DiskEvents older = disk;
-        if (older == null || (retentionMillis == Long.MAX_VALUE && older.bytes() <= retentionBytes)) {
+        if (older == null) {
+            return;
+        }
+        long retentionBytes = retention.limit(older.bytes());
+        if (retentionMillis == Long.MAX_VALUE && older.bytes() <= retentionBytes) {
             return;
         }
         long extraBytes = burst.extraBytes();
@@ -236,6 +242,7 @@ final class EventStore {
         synchronized (this) {
             kept.restore(header, index);
             disk = rows == null ? null : new DiskEvents(rows, header.getFeed(), retentionMillis);
+            retention.restored(disk == null ? 0 : disk.bytesAfterOldestRun() + 1);
             while (rows == null && kept.exceeds(heapBytesMax)) {
                 kept.removeOldest();
             }

@@ -68,7 +68,12 @@ public final class Feed {
         this.context = context;
         lane = context.host().lane(context.name() + "-feed");
         var files = new OverflowFiles(context.storage(), context.group());
-        store = new EventStore(context.name(), context.options(), context.host(), lane, this::hasReaders, files);
+        var retention = new RetentionBytes(
+                context.options(),
+                context.hasDefaultRetention(),
+                () -> context.storage().stateDisk().availableBytes());
+        store = new EventStore(
+                context.name(), context.options(), retention, context.host(), lane, this::hasReaders, files);
         ancestors = new Ancestors(context.identity());
         pace = new ReadPace(context.host()::nanoTime);
         reads = new OlderReads(context, store, pace, lane, fault);

@@ -16,6 +16,7 @@ import java.util.Set;
  *
  * @param version the version that this replica supports
  * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
+ * @param hasDefaultRetention whether it has left open how many events stay on disk
  */
 public record ReplicaContext(
         NodeResources node,
@@ -26,6 +27,7 @@ public record ReplicaContext(
         Set<PeerId> formWithout,
         boolean replaceLostStorage,
         boolean hasDefaultTrailing,
+        boolean hasDefaultRetention,
         Callbacks callbacks,
         KnownIdentity identity,
         Obstacles obstacles) {

@@ -22,12 +22,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EventStoreTest {
@@ -48,13 +50,35 @@ class EventStoreTest {
 
     /** Returns a store on disk with one event in each of the entries 1 to 100, at the time 0. */
     private EventStore filled(ReplicaOptions.Builder options) {
-        var store = new EventStore(
-                "test", options.feedBytesMax(1_000).build(), Host.system(), lane, () -> false, this::newFile);
+        ReplicaOptions small = options.feedBytesMax(1_000).build();
+        var store = new EventStore("test", small, fixed(small), Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 100; index++) {
             store.add(index, 0, List.of(Bytes.wrap(new byte[100])), 0);
         }
         return store;
+    }
+
+    private static RetentionBytes fixed(ReplicaOptions options) {
+        return new RetentionBytes(options, false, () -> 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 25", "8, 16", "100000, 60"})
+    void theDefaultRetentionLeavesMostOfASmallVolumeFree(long volumeMebibytes, long keptMebibytes) {
+        ReplicaOptions options = ReplicaOptions.defaults();
+        AtomicLong used = new AtomicLong();
+        var retention = new RetentionBytes(options, true, () -> (volumeMebibytes << 20) - used.get());
+        var store = new EventStore("test", options, retention, Host.system(), lane, () -> false, this::newFile);
+        store.moveTo(rows);
+        for (int index = 1; index <= 256; index++) {
+            store.add(index, 0, List.of(Bytes.wrap(new byte[256 << 10])), 0);
+            store.dropExpired(0);
+            store.published(index);
+            used.set(store.bytes());
+        }
+
+        assertThat(store.bytes() >> 20).isBetween(keptMebibytes, keptMebibytes + 5);
     }
 
     private static long firstIndex(EventStore store) {
@@ -143,7 +167,7 @@ class EventStoreTest {
     void theEndOfABurstLeavesTheEventsOfTheNextOne() throws InterruptedException {
         var time = new ManualTime();
         ReplicaOptions options = ReplicaOptions.builder().feedBytesMax(1_000).build();
-        var store = new EventStore("test", options, time, time, () -> true, this::newFile);
+        var store = new EventStore("test", options, fixed(options), time, time, () -> true, this::newFile);
         List<Bytes> many = Collections.nCopies(50, Bytes.wrap(new byte[100]));
         store.add(1, 0, many, 0);
         store.published(1);

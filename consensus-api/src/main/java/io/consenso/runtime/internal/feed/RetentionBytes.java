@@ -1,0 +1,49 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.runtime.ReplicaOptions;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides how many bytes of events stay on disk. A limit that the application has set holds as it is. The default must
+ * neither fill a small volume nor drop what an earlier run has kept. Apply lane only.
+ */
+final class RetentionBytes {
+    private static final long DEFAULT_MIN = ReplicaOptions.defaults().feedBytesMax();
+    private static final long DEFAULT_MAX = ReplicaOptions.defaults().feedRetentionBytes();
+
+    /** The free space is read again when the feed has grown or shrunk by this much. */
+    private static final long STEP_BYTES = 1 << 20;
+
+    private final boolean isDefault;
+    private final long configuredMin;
+    private final long configuredMax;
+    private final LongSupplier availableBytes;
+    private long restoredBytes;
+    private long measuredAtBytes;
+    private long share = Long.MAX_VALUE;
+
+    /** @param isDefault whether the options have no retention */
+    RetentionBytes(ReplicaOptions options, boolean isDefault, LongSupplier availableBytes) {
+        this.isDefault = isDefault;
+        this.availableBytes = availableBytes;
+        configuredMax = options.feedRetentionBytes();
+        configuredMin = isDefault ? Math.max(DEFAULT_MIN, options.feedBytesMax()) : configuredMax;
+    }
+
+    /** Returns the limit for a feed that has this size now. */
+    long limit(long keptBytes) {
+        boolean mayShrink = configuredMin < configuredMax && keptBytes > configuredMin;
+        if (mayShrink && Math.abs(keptBytes - measuredAtBytes) >= STEP_BYTES) {
+            measuredAtBytes = keptBytes;
+            share = availableBytes.getAsLong() / 4 + keptBytes / 4;
+        }
+        return Math.max(Math.max(configuredMin, restoredBytes), Math.min(configuredMax, share));
+    }
+
+    /** Follows a snapshot whose events all stay under this limit. */
+    void restored(long neededBytes) {
+        restoredBytes = isDefault ? Math.min(neededBytes, DEFAULT_MAX) : 0;
+    }
+}
