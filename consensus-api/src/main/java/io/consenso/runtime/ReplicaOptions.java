@@ -210,7 +210,12 @@ public final class ReplicaOptions {
     }
 
     public boolean replyAfterSeal() {
-        return set.replyAfterSeal;
+        return set.replyAfterSeal.orElse(false);
+    }
+
+    /** Returns whether {@link #replyAfterSeal} was set, to either value. */
+    boolean countsOnSeals() {
+        return set.replyAfterSeal.isPresent();
     }
 
     public int groupsAtFullSpeed() {
@@ -302,7 +307,7 @@ public final class ReplicaOptions {
         private long consumerBacklogBytesMax = 4L << 30;
         private int parallelQueriesMax = 8;
         private Optional<Boolean> haltOnDivergence = Optional.empty();
-        private boolean replyAfterSeal;
+        private Optional<Boolean> replyAfterSeal = Optional.empty();
 
         private Builder() {}
 
@@ -567,9 +572,9 @@ public final class ReplicaOptions {
          * machine is typed, lies on disk, or has views or effects. It also halts if its log gives other outcomes after a
          * start than the acknowledged ones. With false, it only reports all differences.
          *
-         * <p>By default, a plain state machine only reports replies that differ, unless it has migrations, an admission
-         * codec or {@link #replyAfterSeal}. It halts if a command of its log is rejected after a start although it was
-         * acknowledged with a reply, or the reverse. Set true if its replies are deterministic.
+         * <p>By default, a plain state machine only reports replies that differ, unless it has migrations or an admission
+         * codec, or {@link #replyAfterSeal} is set to either value. It halts if a command of its log is rejected after a start
+         * although it was acknowledged with a reply, or the reverse. Set true if its replies are deterministic.
          */
         public Builder haltOnDivergence(boolean halts) {
             haltOnDivergence = Optional.of(halts);
@@ -585,7 +590,7 @@ public final class ReplicaOptions {
          * {@code haltOnDivergence(false)}, a reply is also given if the log has another outcome.
          */
         public Builder replyAfterSeal(boolean waits) {
-            replyAfterSeal = waits;
+            replyAfterSeal = Optional.of(waits);
             return this;
         }
 

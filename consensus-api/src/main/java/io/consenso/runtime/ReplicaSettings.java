@@ -108,6 +108,7 @@ final class ReplicaSettings {
                 replaceLostStorage,
                 options.hasDefaultTrailing(),
                 options.hasDefaultRetention(),
+                options.countsOnSeals(),
                 callbacks,
                 new KnownIdentity(),
                 new Obstacles(host));

@@ -42,15 +42,15 @@ public final class Outcomes {
     public Outcomes(ReplicaContext context, boolean isPlain, Replay replay, Runnable mismatchChanged) {
         this.context = context;
         this.replay = replay;
-        trust = new Trust(tolerance(context.options(), isPlain));
+        trust = new Trust(tolerance(context.options(), isPlain && !context.countsOnSeals()));
         seals = new Seals(context, trust, replay, mismatchChanged);
         preview = new SealPreview(context.name(), digest, replay);
     }
 
-    private static Tolerance tolerance(ReplicaOptions options, boolean isPlain) {
+    private static Tolerance tolerance(ReplicaOptions options, boolean mayRepliesDiffer) {
         return options.haltOnDivergence()
                 .map(halts -> halts ? Tolerance.NONE : Tolerance.ALL)
-                .orElse(isPlain && !options.replyAfterSeal() ? Tolerance.REPLIES : Tolerance.NONE);
+                .orElse(mayRepliesDiffer ? Tolerance.REPLIES : Tolerance.NONE);
     }
 
     public RunningDigest digest() {

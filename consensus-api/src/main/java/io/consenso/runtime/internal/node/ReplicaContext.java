@@ -17,6 +17,7 @@ import java.util.Set;
  * @param version the version that this replica supports
  * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
  * @param hasDefaultRetention whether it has left open how many events stay on disk
+ * @param countsOnSeals whether it has chosen when replies are sealed, and so promises that they are deterministic
  */
 public record ReplicaContext(
         NodeResources node,
@@ -28,6 +29,7 @@ public record ReplicaContext(
         boolean replaceLostStorage,
         boolean hasDefaultTrailing,
         boolean hasDefaultRetention,
+        boolean countsOnSeals,
         Callbacks callbacks,
         KnownIdentity identity,
         Obstacles obstacles) {

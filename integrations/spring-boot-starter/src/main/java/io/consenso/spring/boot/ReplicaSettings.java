@@ -56,9 +56,12 @@ record ReplicaSettings(
                 .snapshotEvery(
                         replica.snapshotEntries(), replica.snapshotBytes().toBytes(), replica.snapshotInterval())
                 .version(replica.version())
-                .replyAfterSeal(replica.replyAfterSeal())
                 .consumerBacklogBytesMax(replica.consumerBacklogBytesMax().toBytes())
                 .compressSnapshots(replica.compressSnapshots());
+        if (replica.replyAfterSeal()) {
+            // Setting it to false would also demand deterministic replies of a plain state machine.
+            options.replyAfterSeal(true);
+        }
         Optional.ofNullable(replica.libraryVersion()).ifPresent(options::libraryVersion);
         Optional.ofNullable(replica.feedRetention()).ifPresent(options::feedRetention);
         Optional.ofNullable(replica.feedRetentionBytes()).map(DataSize::toBytes).ifPresent(options::feedRetentionBytes);

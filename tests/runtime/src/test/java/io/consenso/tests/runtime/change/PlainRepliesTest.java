@@ -131,9 +131,9 @@ class PlainRepliesTest extends ReplicaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anOptionMakesEachReplyCount(boolean waitsForSeal) {
+    void anOptionMakesEachReplyCount(boolean setsSeals) {
         PeerId only = startDiffering(1);
-        options = waitsForSeal ? options.replyAfterSeal(true) : options.haltOnDivergence(true);
+        options = setsSeals ? options.replyAfterSeal(false) : options.haltOnDivergence(true);
         restartAll();
 
         assertThat(cluster.halted().get(only)).hasMessageContaining("'a'");
