@@ -87,7 +87,7 @@ public interface EngineFactory<M> {
      * UnsupportedOperationException}.
      *
      * @param boot the state of the replica, which does not run
-     * @param storageId the new storage id of this replica. It is a new member, so that the former members ignore it
+     * @param storageId the storage id of this replica from then on, which may be its present one. It is a new member
      * @throws java.io.UncheckedIOException if an entry cannot be read
      */
     default Log.Batch continueAlone(Boot boot, long storageId) {

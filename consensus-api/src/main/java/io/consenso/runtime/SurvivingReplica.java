@@ -293,6 +293,10 @@ public final class SurvivingReplica {
         if (!unknown.isEmpty()) {
             return Optional.of("the addresses of " + unknown + " are unknown, so they cannot be asked");
         }
+        stored.state()
+                .rival()
+                .filter(node.resources().transport().peers()::contains)
+                .ifPresent(others::add);
         askUntilAnswered(others, stored.state(), answers);
         if (answers.refusal().isPresent()) {
             return answers.refusal();

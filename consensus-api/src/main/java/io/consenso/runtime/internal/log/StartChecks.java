@@ -19,7 +19,7 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
                 + " belongs to the real one, which lacks"
                 + " the commands that the second group has acknowledged. To return to the real group, move the data of "
                 + self + " aside, start it with join, and run consenso replace-disk or consenso add. To keep the second"
-                + " group instead, run consenso recover on " + self;
+                + " group instead, stop all members of the other one and run consenso recover on " + self;
     }
 
     /**

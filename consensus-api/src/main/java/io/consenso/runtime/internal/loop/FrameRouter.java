@@ -224,7 +224,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
             formation.onConfigMismatch(Greeting.parse(from, envelope));
         } else {
             Greeting greeting = Greeting.parse(from, envelope);
-            if (formation.onGreeting(greeting)) {
+            if (formation.onGreeting(greeting, current.progress().leader().isPresent())) {
                 operations.onGreeting(greeting);
             }
         }

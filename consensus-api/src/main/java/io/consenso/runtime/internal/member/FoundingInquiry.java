@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.member;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import java.time.Duration;
@@ -28,6 +29,7 @@ final class FoundingInquiry {
     private final Set<PeerId> asked;
     private final Set<PeerId> outside = new TreeSet<>();
     private final Set<PeerId> members = new TreeSet<>();
+    private final Backoff afterwards = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
     private int rounds;
     private long endsAtNanos = Duty.NEVER;
 
@@ -51,6 +53,14 @@ final class FoundingInquiry {
         Set<PeerId> peers = new TreeSet<>(asked);
         peers.removeAll(outside);
         return peers;
+    }
+
+    /**
+     * Returns the processes that are due to be asked again after the founding. The real group does not reach this replica
+     * if it sleeps or has removed it. No timer runs for this, because an idle group acknowledges nothing.
+     */
+    Set<PeerId> takeDue(long nowNanos) {
+        return rounds == ROUNDS && afterwards.tryNow(nowNanos) ? toAsk() : Set.of();
     }
 
     /** Counts a round of questions. */

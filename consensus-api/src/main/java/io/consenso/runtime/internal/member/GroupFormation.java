@@ -142,11 +142,15 @@ public final class GroupFormation {
     }
 
     /** Handles an introduction or the reply to one. Returns whether the sender belongs to this group, or wants to. */
-    public boolean onGreeting(Greeting greeting) {
+    public boolean onGreeting(Greeting greeting, boolean hasLeader) {
         enterGroupOf(greeting);
         if (!introductions.isSameGroup(greeting)) {
             if (!greeting.isAnswer()) {
-                introductions.refuse(greeting);
+                introductions.refuse(greeting, hasLeader);
+            }
+            if (greeting.isInvitation() && guard.mayBeSecond()) {
+                // The refusal of this introduction tells the voters of the other group.
+                invitations.heardUnknown(greeting.from(), greeting.storageId());
             }
             return false;
         } else if (greeting.kind() == Envelope.Kind.STORAGE_REPLACED) {
@@ -240,6 +244,7 @@ public final class GroupFormation {
             return;
         } else if (founding.inquiry().hasAsked(from) && !peers.isMember(from) && !invitations.isInvited(from)) {
             // This is a late reply to the inquiry, which says nothing about the settings of this group.
+            founding.inquiry().onReply(from, guard.isRelated(report));
             return;
         }
         // Founders that were given after the start may be outdated. The group can still invite this replica.
@@ -252,9 +257,11 @@ public final class GroupFormation {
         }
     }
 
-    /** A process that is not a founder may run an unrelated group of the same name. That one does not list this replica. */
+    /** A process that is not a founder may run an unrelated group of the same name. Or it may be left over from one. */
     private void onRefusalOfOther(Greeting report) {
-        if (report.lists(context.self()) && !setup.fits(report.said().getGroup())) {
+        if (report.said().getHasLeader()
+                && report.lists(context.self())
+                && !setup.fits(report.said().getGroup())) {
             throw new IllegalStateException(introductions.mismatch(report) + ". " + context.self()
                     + " is a member of that group; with an empty storage, start it with join");
         }

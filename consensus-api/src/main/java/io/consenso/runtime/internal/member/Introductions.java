@@ -85,8 +85,8 @@ public final class Introductions {
     }
 
     /** Tells the peer that it was started for another group, and which members this one has. */
-    void refuse(Greeting greeting) {
-        Introduction.Builder report = introduction();
+    void refuse(Greeting greeting, boolean hasLeader) {
+        Introduction.Builder report = introduction().setHasLeader(hasLeader);
         if (stored.isMember()) {
             for (PeerId name : stored.peers().names()) {
                 if (stored.peers().voters().contains(name)) {
@@ -168,7 +168,7 @@ public final class Introductions {
     /** Returns whether a founder asks this replica only because it knows the process; see {@link FoundingInquiry}. */
     private boolean isInquiry(Greeting greeting) {
         return greeting.kind() == Envelope.Kind.HELLO
-                && !greeting.isOfMember()
+                && !greeting.isInvitation()
                 && !greeting.said()
                         .getGroup()
                         .getVotersList()

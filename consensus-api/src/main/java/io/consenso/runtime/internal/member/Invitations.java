@@ -155,6 +155,13 @@ public final class Invitations implements Duty {
     /** Sends an introduction to each peer whose reply is missing, if it is time. */
     public void introduce(long nowNanos) {
         introduceAtNanos = sendDue(nowNanos);
+        if (stored.isMember()) {
+            for (PeerId peer : founding.inquiry().takeDue(nowNanos)) {
+                if (!stored.peers().isMember(peer)) {
+                    sendHello(peer, Envelope.ANY_STORAGE);
+                }
+            }
+        }
     }
 
     /** Returns when the next introductions are due. */

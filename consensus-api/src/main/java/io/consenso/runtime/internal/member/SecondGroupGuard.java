@@ -12,7 +12,6 @@ import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.GroupConfig;
-import io.consenso.runtime.proto.Introduction;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -28,8 +27,8 @@ import org.slf4j.Logger;
  * If it is not, loses its disk and starts while b and c cannot be reached, it founds a second group. When b reaches it
  * again, a learns that the voters there are a, b and c. It stores that, halts, and does not start again.
  *
- * <p>Only a group that still depends on its founders gives way, and only to one that does not depend on them. So a former
- * member of a group that has lost its majority does not stop a new one, and two groups never stop each other.
+ * <p>Only a group that still depends on its founders gives way, and only to one that does not depend on them. So two groups
+ * never stop each other.
  */
 final class SecondGroupGuard {
     private static final Logger LOG = ForeignText.logger(SecondGroupGuard.class);
@@ -67,7 +66,7 @@ final class SecondGroupGuard {
 
     /** Throws if the report of another group shows that the group of this replica is a second one. */
     void requireFirst(Greeting report) {
-        if (stored.isMember() && dependsOnFounders() && hasOutgrownFounders(report) && hasOtherOrigin(report)) {
+        if (mayBeSecond() && isRelated(report) && hasOutgrownFounders(report) && isReal(report)) {
             stored.setRival(report.from());
             // If this write fails, the peer reports its group again after the restart.
             log.writeHardState();
@@ -75,19 +74,37 @@ final class SecondGroupGuard {
         }
     }
 
-    /** An operator has begun each further history on purpose, with a restore or a recovery. */
-    private boolean dependsOnFounders() {
-        return group().getContinuationsCount() == 0
+    /** Returns whether this group still depends on its founders, and no operator has restored or recovered it. */
+    boolean mayBeSecond() {
+        return stored.isMember()
+                && group().getContinuationsCount() == 0
                 && isMajority(founders(), stored.peers().voters());
     }
 
-    /** Returns whether the other group has had the founders of this one, or has them now, and can decide without them. */
+    /** Returns whether the other group has had the founders of this one, or has them now, with other storages. */
+    boolean isRelated(Greeting report) {
+        return stored.isMember()
+                && hasOtherOrigin(report)
+                && (hasSameFounders(report) || founders().stream().allMatch(report::lists));
+    }
+
+    private boolean hasSameFounders(Greeting report) {
+        return GroupSetup.asFormed(report.said().getGroup()).equals(group());
+    }
+
     private boolean hasOutgrownFounders(Greeting report) {
-        Introduction said = report.said();
-        boolean isRelated = GroupSetup.asFormed(said.getGroup()).equals(group())
-                || founders().stream().allMatch(report::lists);
-        List<String> names = founders().stream().map(PeerId::value).toList();
-        return isRelated && said.getVotersCount() > 0 && !isMajority(names, said.getVotersList());
+        List<String> voters = report.said().getVotersList();
+        return !voters.isEmpty()
+                && !isMajority(founders().stream().map(PeerId::value).toList(), voters);
+    }
+
+    /**
+     * A member without a leader may only be left over from a group that the operator has given up. It counts if a single
+     * lost disk explains the second group, because that is an ordinary accident.
+     */
+    private boolean isReal(Greeting report) {
+        return report.said().getHasLeader()
+                || (hasSameFounders(report) && setup.foundersIfEmpty().size() == 1);
     }
 
     /** A later history of the same group has the same id. */
@@ -100,8 +117,11 @@ final class SecondGroupGuard {
         return stored.group().orElseThrow();
     }
 
+    /** Returns the founders that have taken part. An agreed record lacks those in {@code formWithout}. */
     private Set<PeerId> founders() {
-        return stored.founders().orElseThrow().voters();
+        return stored.record().isAgreed()
+                ? stored.record().names()
+                : stored.founders().orElseThrow().voters();
     }
 
     private static <T> boolean isMajority(Collection<T> some, Collection<T> voters) {

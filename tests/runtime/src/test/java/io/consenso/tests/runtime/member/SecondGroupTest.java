@@ -3,6 +3,7 @@
 package io.consenso.tests.runtime.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
@@ -255,6 +256,99 @@ class SecondGroupTest extends HistoryTest {
     }
 
     @Test
+    void aSecondGroupKeepsAskingWhileItServes() {
+        grow(1, 3);
+        cluster.await(cluster.changeMembership(N1, now -> now.without(N1)), SOON);
+        run(30_000);
+        simulation.network().isolate(N1);
+        cluster.loseDisk(N1);
+        run(300_000);
+        assertThat(propose(N1, "second")).isEqualTo(1);
+        simulation.network().heal();
+
+        for (int second = 0; second < 62 && !cluster.isHalted(N1); second++) {
+            var unused = send(N1, "second");
+            run(1_000);
+        }
+        assertThat(problem(N1)).contains(STOPPED);
+    }
+
+    @Test
+    void aSecondGroupStopsWhenTheRealOneInvitesIt() {
+        grow(1, 3);
+        cluster.await(cluster.changeMembership(N1, now -> now.without(N1)), SOON);
+        run(30_000);
+        loseDiskAndPeers();
+        run(1);
+        assertThat(propose(N1, "second")).isEqualTo(1);
+
+        var unused = cluster.changeMembership(cluster.status(N2).leader().orElseThrow(), now -> now.withVoter(N1, ""));
+        runUntil(() -> cluster.isHalted(N1));
+    }
+
+    @Test
+    void aFounderThatWasLeftOutDoesNotCountForTheSecondGroup() {
+        prepare(5, 1);
+        cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4, N5)).formWithout(N3);
+        cluster.start();
+        List.of(N4, N5).forEach(this::add);
+        run(5_000);
+        simulation.network().partition(List.of(N1, N2));
+        List.of(N1, N2).forEach(cluster::loseDisk);
+        run(1);
+        assertThat(propose(N1, "second")).isEqualTo(1);
+        simulation.network().heal();
+
+        runUntil(() -> cluster.isHalted(N1) && cluster.isHalted(N2));
+    }
+
+    @Test
+    void theOnlyFounderStopsEvenIfTheRealGroupHasNoLeader() {
+        grow(1, 3);
+        cluster.crash(N3);
+        simulation.network().isolate(N1);
+        run(10_000);
+
+        foundSecondGroupWhileCutOff();
+    }
+
+    @Test
+    void aLeftOverMemberDoesNotStopSeveralFoundersThatHaveBegunAgain() {
+        grow(2, 5);
+        cluster.peers().forEach(cluster::crash);
+        List.of(N1, N2).forEach(cluster::loseDisk);
+        run(1);
+        propose(N1, "anew");
+
+        restart(N5);
+        run(120_000);
+
+        assertThat(propose(N1, "still")).isEqualTo(2);
+        assertThat(cluster.halted()).isEmpty();
+    }
+
+    @Test
+    void aLeftOverMemberDoesNotStopAGroupWithOtherFounders() {
+        for (boolean isFirst : List.of(true, false)) {
+            start(3);
+            cluster.peers().forEach(cluster::crash);
+            cluster.voters(peer -> peer.equals(N1) ? List.of(N1) : cluster.peers());
+            if (isFirst) {
+                restart(N2);
+            }
+            cluster.loseDisk(N1);
+            run(1);
+            propose(N1, "anew");
+
+            cluster.crash(N2);
+            restart(N2);
+            run(120_000);
+
+            assertThat(propose(N1, "still")).isEqualTo(2);
+        }
+    }
+
+    @Test
     void bothFoundersOfASecondGroupStop() {
         grow(2, 5);
         simulation.network().partition(List.of(N1, N2));
@@ -269,13 +363,24 @@ class SecondGroupTest extends HistoryTest {
     }
 
     @Test
-    void theOperatorCanKeepTheSecondGroupWithARecovery() {
+    void aSecondGroupIsNotRecoveredWhileTheRealOneRuns() {
         grow(1, 3);
         foundSecondGroupWhileCutOff();
         run(100);
         cluster.crash(N1);
 
+        assertThatThrownBy(() -> recover(N1)).hasMessageContaining("stop all replicas");
+    }
+
+    @Test
+    void theOperatorCanKeepTheSecondGroupWithARecovery() {
+        grow(1, 3);
+        foundSecondGroupWhileCutOff();
+        run(100);
+        cluster.peers().forEach(cluster::crash);
+
         recover(N1);
+        others(N1).forEach(this::restart);
         run(30_000);
 
         assertThat(propose(N1, "kept")).isEqualTo(2);
