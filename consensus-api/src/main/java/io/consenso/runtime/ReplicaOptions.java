@@ -184,16 +184,16 @@ public final class ReplicaOptions {
         return set.feedRetention;
     }
 
+    /** If it was not set, a replica may keep less; see {@link Builder#feedRetentionBytes}. */
     public long feedRetentionBytes() {
-        if (!hasDefaultRetention()) {
-            return set.feedRetentionBytes.orElse(Long.MAX_VALUE);
-        }
-        return Math.max(FEED_BYTES, set.feedBytesMax.orElse(1L << 30));
+        return set.feedRetentionBytes.orElse(set.feedRetention.isPresent() ? Long.MAX_VALUE : 1L << 30);
     }
 
-    /** Returns whether neither {@link #feedRetention} nor {@link #feedRetentionBytes} was set. */
-    boolean hasDefaultRetention() {
-        return set.feedRetention.isEmpty() && set.feedRetentionBytes.isEmpty();
+    /** Returns the limit of the events on disk if no retention was set; otherwise empty. */
+    OptionalLong defaultRetentionBytes() {
+        return set.feedRetention.isEmpty() && set.feedRetentionBytes.isEmpty()
+                ? OptionalLong.of(Math.max(FEED_BYTES, set.feedBytesMax.orElse(feedRetentionBytes())))
+                : OptionalLong.empty();
     }
 
     public long consumerBacklogBytesMax() {

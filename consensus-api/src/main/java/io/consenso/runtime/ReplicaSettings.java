@@ -107,7 +107,7 @@ final class ReplicaSettings {
                 formWithout,
                 replaceLostStorage,
                 options.hasDefaultTrailing(),
-                options.hasDefaultRetention(),
+                options.defaultRetentionBytes(),
                 options.countsOnSeals(),
                 callbacks,
                 new KnownIdentity(),

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.feed;
 
 import io.consenso.runtime.ReplicaOptions;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,11 +25,11 @@ final class RetentionBytes {
     private long measuredAtBytes;
     private long share = Long.MAX_VALUE;
 
-    /** @param isDefault whether the options have no retention */
-    RetentionBytes(ReplicaOptions options, boolean isDefault, LongSupplier availableBytes) {
-        this.isDefault = isDefault;
+    /** @param defaultBytes the limit if the options have no retention */
+    RetentionBytes(ReplicaOptions options, OptionalLong defaultBytes, LongSupplier availableBytes) {
+        isDefault = defaultBytes.isPresent();
         this.availableBytes = availableBytes;
-        configuredMax = options.feedRetentionBytes();
+        configuredMax = defaultBytes.orElse(options.feedRetentionBytes());
         configuredMin = isDefault ? Math.max(DEFAULT_MIN, options.feedBytesMax()) : configuredMax;
     }
 

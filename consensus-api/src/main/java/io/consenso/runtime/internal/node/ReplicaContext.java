@@ -9,6 +9,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -16,7 +17,7 @@ import java.util.Set;
  *
  * @param version the version that this replica supports
  * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
- * @param hasDefaultRetention whether it has left open how many events stay on disk
+ * @param defaultRetentionBytes the limit of the events on disk, if it has set no retention
  * @param countsOnSeals whether it has chosen when replies are sealed, and so promises that they are deterministic
  */
 public record ReplicaContext(
@@ -28,7 +29,7 @@ public record ReplicaContext(
         Set<PeerId> formWithout,
         boolean replaceLostStorage,
         boolean hasDefaultTrailing,
-        boolean hasDefaultRetention,
+        OptionalLong defaultRetentionBytes,
         boolean countsOnSeals,
         Callbacks callbacks,
         KnownIdentity identity,

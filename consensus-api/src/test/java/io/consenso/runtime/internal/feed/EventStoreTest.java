@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,7 +61,7 @@ class EventStoreTest {
     }
 
     private static RetentionBytes fixed(ReplicaOptions options) {
-        return new RetentionBytes(options, false, () -> 0);
+        return new RetentionBytes(options, OptionalLong.empty(), () -> 0);
     }
 
     @ParameterizedTest
@@ -68,7 +69,8 @@ class EventStoreTest {
     void theDefaultRetentionLeavesMostOfASmallVolumeFree(long volumeMebibytes, long keptMebibytes) {
         ReplicaOptions options = ReplicaOptions.defaults();
         AtomicLong used = new AtomicLong();
-        var retention = new RetentionBytes(options, true, () -> (volumeMebibytes << 20) - used.get());
+        var retention =
+                new RetentionBytes(options, OptionalLong.of(1 << 30), () -> (volumeMebibytes << 20) - used.get());
         var store = new EventStore("test", options, retention, Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 256; index++) {
