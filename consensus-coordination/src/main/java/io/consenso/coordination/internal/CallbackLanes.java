@@ -29,7 +29,8 @@ import org.slf4j.Logger;
 
 /**
  * Calls listeners and completes futures, one at a time and in order. A single call that holds up others for 100 ms
- * keeps its lane, and the others continue on a new one. The calls of one listener never overlap and keep their order.
+ * keeps its lane, and the others continue on a new one. Its listener returns after a quicker call, or when it has no
+ * more calls. The calls of one listener never overlap and keep their order.
  *
  * <p>A backlog of quicker calls stays in order. After 100 ms, urgent calls go first, then failures, and futures without
  * callbacks complete on a few spare lanes. At most 256 calls block. Then urgent calls get spare lanes too. Thread-safe.
@@ -256,18 +257,22 @@ public final class CallbackLanes {
         return hasWaited(waitingUrgent, 2 * WAIT_NANOS_MAX) ? SLOW_NANOS_MIN : slowNanos;
     }
 
-    @SuppressWarnings("ReferenceEquality") // listeners are told apart by identity
     private Call takeNext() {
         Call due = hasWaited(waitingUrgent, WAIT_NANOS_MAX)
                 ? waitingUrgent.element()
                 : hasWaited(waitingFailures, WAIT_NANOS_MAX) ? waitingFailures.element() : waiting.element();
-        Call next = waiting.stream()
-                .filter(call -> call.listener == due.listener)
-                .findFirst()
-                .orElseThrow();
-        waiting.remove(next);
-        leavePriority(next);
-        return next;
+        return takeFirstOf(due.listener).orElseThrow();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // listeners are told apart by identity
+    private Optional<Call> takeFirstOf(Object listener) {
+        Optional<Call> first =
+                waiting.stream().filter(call -> call.listener == listener).findFirst();
+        first.ifPresent(call -> {
+            waiting.remove(call);
+            leavePriority(call);
+        });
+        return first;
     }
 
     private boolean hasWaited(ArrayDeque<Call> calls, long nanos) {
@@ -317,7 +322,7 @@ public final class CallbackLanes {
         if (behind == null) {
             current = null;
             resume();
-        } else if (lane instanceof Host.Lane own) {
+        } else if (lane instanceof Host.Lane own && !continuesApart(call, behind)) {
             apart.remove(call.listener);
             ownLanes--;
             own.execute(own::close);
@@ -329,6 +334,17 @@ public final class CallbackLanes {
             start(behind.remove(), lane);
         }
         endUse();
+    }
+
+    /** After a slow call, the next one of its listener keeps the lane. Else slow listeners would fill the shared one. */
+    private boolean continuesApart(Call call, ArrayDeque<Call> behind) {
+        if (host.nanoTime() - call.beganNanos < WAIT_NANOS_MAX) {
+            return false;
+        }
+        if (behind.isEmpty()) {
+            takeFirstOf(call.listener).ifPresent(behind::add);
+        }
+        return !behind.isEmpty();
     }
 
     private void putBack(Call call) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that callbacks keep their order and do not overlap, unless a single one is slow. */
 class CallbackOrderTest {
@@ -51,6 +52,17 @@ class CallbackOrderTest {
         assertThat(overlaps).isZero();
         assertThat(order).hasSize(100);
         assertThat(order.stream().filter(number -> number % 2 == 0).toList()).isSorted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {110, 150, 300})
+    void watchersThatStaySlowDoNotHoldUpOtherCallbacks(int millis) {
+        change(100, number -> ofMillis(millis));
+        log.simulation.run(ofMillis(500));
+        CompletableFuture<Void> called =
+                log.ask(() -> client.counter("counter").add(1).thenRun(() -> {}));
+        log.simulation.run(ofMillis(200));
+        assertThat(called).isDone();
     }
 
     @Test
