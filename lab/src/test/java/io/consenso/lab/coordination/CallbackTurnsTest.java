@@ -146,6 +146,18 @@ class CallbackTurnsTest {
     }
 
     @Test
+    void callbacksThatBlockDoNotAddUpIfQuickOnesLieBetweenThem() {
+        start();
+        List<CompletableFuture<?>> quick = new ArrayList<>();
+        process.run(() -> replica.batch(() -> IntStream.range(0, 40).forEach(i -> {
+            var unused = propose().thenRun(() -> process.takes(ofHours(1)));
+            quick.add(propose());
+        })));
+        simulation.run(ofSeconds(1));
+        assertThat(quick).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
     void closeLetsABacklogTakeItsTurns() {
         start();
         List<Integer> alone = submitBacklog(40, ofMillis(20));

@@ -136,8 +136,8 @@ public final class CallbackTurns {
         requests.batch(() -> await(turn));
         turn.holdRest();
         boolean isBlocked = !turn.ended.isDone();
-        if (isBlocked && wasBlocked && turn.returned.get() == 0) {
-            // Callbacks that block one after the other must not add up.
+        if (isBlocked && wasBlocked) {
+            // Callbacks that block in one turn after the other must not add up.
             late.passHeld();
         }
         wasBlocked = isBlocked;
