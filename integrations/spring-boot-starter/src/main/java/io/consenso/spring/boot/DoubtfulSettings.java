@@ -57,10 +57,12 @@ final class DoubtfulSettings implements Consumer<StartFailure> {
     }
 
     private boolean hasRun() {
+        return text("consenso.data").filter(DoubtfulSettings::hasRun).isPresent();
+    }
+
+    static boolean hasRun(String data) {
         try {
-            return text("consenso.data")
-                    .filter(data -> Files.exists(PathText.parse(data).resolve(IDENTITY)))
-                    .isPresent();
+            return Files.exists(PathText.parse(data).resolve(IDENTITY));
         } catch (IllegalArgumentException e) {
             return false;
         }

@@ -85,9 +85,14 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
         if (PropertyText.isQuoted(data)) {
             throw PropertyText.hasQuotes("consenso.data", data);
         } else if (data.matches("(?s).*\\s#.*")) {
-            doubts.accept(new StartFailure(
+            StartFailure failure = new StartFailure(
                     "consenso.data has a comment in its value " + ForeignText.quoted(data) + ".",
-                    "Move the comment to a line of its own. If it is part of the name, create that directory."));
+                    "Move the comment to a line of its own. If it is part of the name, create that directory.");
+            if (DoubtfulSettings.hasRun(data.split("\\s+#", 2)[0])) {
+                // The member would leave its data behind.
+                throw failure;
+            }
+            doubts.accept(failure);
         }
     }
 

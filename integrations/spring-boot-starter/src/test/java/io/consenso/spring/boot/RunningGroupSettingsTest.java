@@ -137,7 +137,7 @@ class RunningGroupSettingsTest {
         Files.createDirectory(empty.resolve("lost+found"));
 
         assertThatThrownBy(() -> bind(setting, member(empty, down))).hasMessageContaining("1.10");
-        try (ServerSocket other = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket other = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             String members = down + ", c=127.0.0.1:" + other.getLocalPort();
             Path file = Files.writeString(empty.resolve("members"), members);
             for (PropertySource<?> member : List.of(
@@ -146,6 +146,16 @@ class RunningGroupSettingsTest {
                     yaml("consenso: {id: a, data: '" + empty + "', members: [" + members + "]}"))) {
                 assertThat(bind(setting, member).cluster()).isEqualTo("1.1");
             }
+        }
+    }
+
+    @Test
+    void aCommentAfterThePathOfExistingDataIsNoNewDisk() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            String members = "a=" + Apps.address() + ", b=127.0.0.1:" + other.getLocalPort();
+
+            assertThat(apps.failure("consenso.id=a", "consenso.members=" + members, "consenso.data=" + used + " # ssd"))
+                    .contains("consenso.data has a comment");
         }
     }
 

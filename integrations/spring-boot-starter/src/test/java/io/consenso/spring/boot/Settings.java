@@ -43,6 +43,7 @@ final class Settings {
     }
 
     /** Treats a doubtful setting as a new group does. */
+    @SuppressWarnings("DoNotCallSuggester") // stands in for a new group
     static void refuse(StartFailure failure) {
         throw failure;
     }
