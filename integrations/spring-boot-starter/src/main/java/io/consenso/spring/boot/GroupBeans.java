@@ -102,11 +102,9 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                 .findFirst();
     }
 
-    /** Returns the property that has given this group of the starter another name than its default. */
+    /** Returns the property that names this group, if it is one of the starter. */
     Optional<String> renamingProperty(String group) {
-        String bean = machineBean(group);
-        return Optional.ofNullable(NAME_PROPERTIES.get(bean))
-                .filter(property -> !declaredName(bean).equals(Optional.of(group)));
+        return Optional.ofNullable(NAME_PROPERTIES.get(machineBean(group)));
     }
 
     @Override

@@ -91,19 +91,17 @@ class GroupNamesTest {
                 .contains("consenso.coordination.group", "consenso.retired-groups=coordination");
         apps.start(member, "consenso.coordination.group=locks", "consenso.retired-groups=coordination")
                 .close();
-        assertThat(apps.failure(member, "consenso.coordination.group=locks", "consenso.retired-groups=locks"))
+        assertThat(apps.failure(member, "consenso.retired-groups=coordination"))
                 .contains("consenso.coordination.group");
     }
 
     @Test
     @Tag("process")
-    @ExtendWith(OutputCaptureExtension.class)
-    void aMemberWarnsIfItReturnsToTheDefaultName(@TempDir Path directory, CapturedOutput log) {
+    void aMemberRefusesToReturnToTheDefaultName(@TempDir Path directory) {
         List<String> member = Apps.member("a", "a=" + Apps.address(), directory);
         apps.start(WithShedLock.class, member, "consenso.shedlock.group=jobs").close();
 
-        apps.start(WithShedLock.class, member);
-
-        assertThat(log).contains("[jobs], which have no state machine", "consenso.shedlock.group");
+        assertThat(apps.failure(WithShedLock.class, member))
+                .contains("consenso.shedlock.group", "consenso.retired-groups=jobs");
     }
 }
