@@ -202,7 +202,7 @@ final class RuntimeLimitMutants {
                         "An exception of the state machine fails only one command.",
                         "MachineCalls",
                         "return Reply.rejection(e);",
-                        "throw e;",
+                        "throw thrown;",
                         "ReplicaFaultTest#s59_anExceptionOfTheStateMachineIsTheReplyToOneCommandOnEveryReplica"),
                 mutant(
                         "snapshots-all-at-the-same-entry",
