@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.runtime.internal.replica.RunningReplica;
+import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,10 +62,11 @@ final class ReplicaSettings {
                             group,
                             () -> StoredState.emptyWithId(
                                     node.resources().host().random().nextLong() | 1));
-            Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
+            Log log = node.resources().storage().log(group);
+            Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, log, protocol));
             GroupSetup<?> setup = new GroupSetup<>(
                     founders, joins ? Set.of() : Set.copyOf(voters), mayFound, protocol, replication.style());
-            replica = new Replica(node, group, new RunningReplica(context(node, setup), setup, replication));
+            replica = new Replica(node, group, new RunningReplica(context(node, setup), setup, replication, log));
         } catch (Throwable t) {
             node.release(group);
             throw t;
@@ -73,19 +75,18 @@ final class ReplicaSettings {
         return replica;
     }
 
-    private Collection<PeerId> storedOrGivenVoters(Node node, EngineFactory<?> protocol) throws IOException {
+    private Collection<PeerId> storedOrGivenVoters(Node node, Log log, EngineFactory<?> protocol) throws IOException {
         if (!hasDefaultVoters) {
             return voters;
         }
         Storage storage = node.resources().storage();
-        Optional<Membership> stored = new StoredState(
-                        storage.log(group).hardState(), node.self(), storage.storageId(), protocol.name())
-                .founders();
+        Optional<Membership> stored =
+                new StoredState(log.hardState(), node.self(), storage.storageId(), protocol.name()).founders();
         return stored.isPresent() ? stored.get().voters() : voters;
     }
 
-    private Membership founders(Node node, EngineFactory<?> protocol) throws IOException {
-        Membership membership = Membership.of(storedOrGivenVoters(node, protocol), witnesses);
+    private Membership founders(Node node, Log log, EngineFactory<?> protocol) throws IOException {
+        Membership membership = Membership.of(storedOrGivenVoters(node, log, protocol), witnesses);
         if (!membership.contains(node.self())) {
             throw new IllegalArgumentException(node.self() + " is not among the voters " + membership.voters());
         }

@@ -133,7 +133,7 @@ public final class ApplyLane {
         features = new StateFeatures(context, replication, outcomes, time, this::logMillis, new FromCheck());
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
-        replyExpiry = new ReplyExpiry(lane, replyMemory, sessions, position);
+        replyExpiry = new ReplyExpiry(lane, replyMemory, sessions);
         applier = new Applier(context, replication, requests, sessions, features, lane, events::wake);
         queries = new QueryRunner(
                 context, machine, features.views(), requests, this::isEnding, events::fault, this::serveLater);

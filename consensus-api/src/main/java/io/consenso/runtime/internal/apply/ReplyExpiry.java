@@ -17,7 +17,7 @@ final class ReplyExpiry {
     private final Sessions sessions;
     private boolean isArmed;
 
-    ReplyExpiry(Host.Lane lane, ReplyMemory memory, Sessions sessions, AppliedPosition position) {
+    ReplyExpiry(Host.Lane lane, ReplyMemory memory, Sessions sessions) {
         this.lane = lane;
         this.memory = memory;
         this.sessions = sessions;

@@ -86,12 +86,12 @@ final class ReplicaAssembly {
     private volatile Optional<MemberCalls> calls = Optional.empty();
 
     /** Restores the newest snapshot and creates the parts. They are idle until {@link #start}. */
-    ReplicaAssembly(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication) throws IOException {
+    ReplicaAssembly(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication, Log stored)
+            throws IOException {
         this.context = context;
         ReplicaOptions options = context.options();
         new FrameLimit(context.transport().frameBytesMax()).require(options, replication, setup.engine());
         admission = replication.newAdmission(context.name());
-        Log stored = context.storage().log(context.group());
         StoredState state = new StoredState(
                 stored.hardState(),
                 context.self(),

@@ -41,6 +41,7 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.ConsumerReport;
 import io.consenso.spi.Host;
+import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
@@ -71,11 +72,11 @@ public final class RunningReplica implements ServedReplica {
     private volatile Optional<String> advice = Optional.empty();
 
     /** Restores the newest snapshot and starts the replica. */
-    public RunningReplica(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication)
+    public RunningReplica(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication, Log log)
             throws IOException {
         this.context = context;
         this.setup = setup;
-        parts = new ReplicaAssembly(context, setup, replication);
+        parts = new ReplicaAssembly(context, setup, replication, log);
         requests = parts.requests;
         apply = parts.apply;
         loop = parts.loop;

@@ -122,8 +122,7 @@ class ReplicaReplyTest extends RemoteTest {
         assertThat(cluster.await(send(only, "a"), SOON)).isEqualTo(LARGE);
         assertThat(budget.usedBytes(MemoryBudget.Use.STORED_REPLIES)).isGreaterThan(LARGE.length());
 
-        // The seal of the command falls into the first minute.
-        run(121_000);
+        run(61_000);
         assertThat(budget.usedBytes(MemoryBudget.Use.STORED_REPLIES)).isZero();
     }
 
