@@ -24,6 +24,10 @@ import java.util.stream.Stream;
 /** Runs the tests of a release that use only public API against today's jars. {@code lab/old-tests} starts it. */
 public final class OldTests {
     private static final int MINUTES_MAX = 15;
+
+    /** Today's version of this module has all its tests. */
+    private static final String GUARDS = "tests/compatibility";
+
     private static final List<String> JVM = List.of(
             "-ea",
             "-Xmx1g",
@@ -56,6 +60,9 @@ public final class OldTests {
         Map<String, String> leftOut = new TreeMap<>();
         Map<Suite, List<String>> selected = new LinkedHashMap<>();
         for (String module : old.modulesWith("target/test-classes")) {
+            if (module.equals(GUARDS)) {
+                continue;
+            }
             Set<String> taken = new HashSet<>();
             for (Suite suite : Suite.of(old, module)) {
                 selected.put(suite, select(suite, api, taken, leftOut));
@@ -173,7 +180,12 @@ public final class OldTests {
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(JVM);
         // The classic algorithms are cheap to run, and their tests check that rare cases have occurred.
-        command.add("-Dconsenso.seeds=" + (suite.module().equals("consensus-coordination") ? 100 : 3));
+        if (suite.module().equals("consensus-coordination")) {
+            command.add("-Dconsenso.seeds=100");
+        } else if (List.of("0.1", "0.2").contains(release)) {
+            // Later tests were written for the percentage, and some of them count their runs.
+            command.add("-Dconsenso.seeds=3");
+        }
         if (suite.module().equals("consensus-transport-netty")) {
             command.add("-Dio.netty.customResourceLeakDetector=io.netty.util.LeakPresenceDetector");
         }

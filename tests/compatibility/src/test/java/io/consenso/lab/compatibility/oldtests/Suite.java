@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * The tests of one module of a release, with today's jars in the place of its libraries.
  *
- * <p>The examples and the lab of the release count as its programs, and stay as they were. But a test of the examples that
+ * <p>The examples, the lab and the modules in {@code tests} count as its programs, and stay as they were. But a test of the examples that
  * needs only their commands and public classes runs against today's examples.
  *
  * @param replacesExamples whether today's examples take the place of the old ones
@@ -86,7 +86,7 @@ record Suite(Build old, String module, boolean replacesExamples) {
             return false;
         }
         String owner = old.moduleOf(entry);
-        return owner.equals(EXAMPLES) ? replacesExamples : !owner.matches("examples/.*|lab|benchmarks");
+        return owner.equals(EXAMPLES) ? replacesExamples : !owner.matches("(examples|tests)/.*|lab|benchmarks");
     }
 
     /** Today's jars come first, so that no helper of a test hides one of their classes. */
