@@ -56,7 +56,9 @@ final class Archive {
         String node = directory.getFileName().toString();
         try (Storage storage = Release.openStorage(directory, PeerId.of(node), draft.expected("cluster"))) {
             draft.expect("storage/" + node, Long.toHexString(storage.storageId()));
-            for (String group : draft.expected("groups").split(" ")) {
+            // A node of partitions has only some of the groups.
+            String groups = draft.find("groups/" + node).orElse(draft.expected("groups"));
+            for (String group : groups.split(" ")) {
                 Log log = storage.log(group);
                 long snapshot = storage.snapshots(group)
                         .latest()

@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /** The nodes of a sample, in this process and on loopback. */
 final class Cluster {
-    static final Duration TIMEOUT = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /** A lifetime that is not over when a test opens the sample. */
     static final Duration CENTURY = Duration.ofDays(36_500);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 
 /** A sample while it is written: a directory for each node, and the file with the expected values. */
 record Draft(Path directory, Protocol protocol) {
@@ -29,10 +30,13 @@ record Draft(Path directory, Protocol protocol) {
     }
 
     String expected(String key) throws IOException {
+        return find(key).orElseThrow();
+    }
+
+    Optional<String> find(String key) throws IOException {
         return Files.readAllLines(directory.resolve("expected.txt")).stream()
                 .filter(line -> line.startsWith(key + " = "))
                 .findFirst()
-                .orElseThrow()
-                .substring((key + " = ").length());
+                .map(line -> line.substring((key + " = ").length()));
     }
 }

@@ -5,8 +5,6 @@ package io.consenso.lab.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
-import io.consenso.EventPosition;
-import io.consenso.FeedEvent;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -25,9 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Flow;
 
 /** Checks samples of a {@link Ledger}: each command with all its fields, the members, ids, sessions, timers and events. */
 final class LedgerCheck {
@@ -157,34 +152,9 @@ final class LedgerCheck {
     }
 
     private void checkEvents(Replica replica, String id, String group) throws Exception {
-        List<String> events = new CopyOnWriteArrayList<>();
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        int count = lines.get(group).size();
-        replica.events(EventPosition.FIRST).subscribe(new Flow.Subscriber<FeedEvent<Bytes>>() {
-            @Override
-            public void onSubscribe(Flow.Subscription subscription) {
-                subscription.request(count);
-            }
-
-            @Override
-            public void onNext(FeedEvent<Bytes> event) {
-                events.add(event.value().toUtf8());
-                if (events.size() == count) {
-                    done.complete(null);
-                }
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                done.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onComplete() {
-                done.complete(null);
-            }
-        });
-        Waiting.get(done);
+        List<String> events = Feeds.first(lines.get(group).size(), replica).stream()
+                .map(event -> event.value().toUtf8())
+                .toList();
         assertThat(events).as("the events of group %s on %s", group, id).isEqualTo(lines.get(group));
     }
 

@@ -6,6 +6,8 @@ import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.WantedMembers;
+import io.consenso.examples.Protocol;
+import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -39,6 +41,8 @@ final class SampleNodes implements AutoCloseable {
     private final Map<List<String>, Replica> replicas = new HashMap<>();
     private final Map<List<String>, ReplicatedState> states = new HashMap<>();
     private final List<Autopilot> autopilots = new ArrayList<>();
+    private final Map<String, Partitions> partitions = new HashMap<>();
+    private List<String> founders;
 
     /** The founders without which the group was formed, while they stay away. */
     private List<String> absent = List.of();
@@ -46,6 +50,12 @@ final class SampleNodes implements AutoCloseable {
     SampleNodes(Path sample, Expected expected) {
         this.sample = sample;
         this.expected = expected;
+        founders = expected.words("founders");
+    }
+
+    /** Makes this node the only voter, as after a restore. */
+    void keepOnly(String id) {
+        founders = List.of(id);
     }
 
     /** Starts the members for the first time. Checks the storage of each node before the nodes reach each other. */
@@ -86,10 +96,26 @@ final class SampleNodes implements AutoCloseable {
         }
     }
 
+    /** Starts the partitions on all members, and returns them by node. */
+    Map<String, Partitions> startPartitions(Partitions.StateMachineFactory newState) throws IOException {
+        network.connect();
+        for (String id : members()) {
+            partitions.put(
+                    id,
+                    Partitions.builder(expected.text("groups"))
+                            .partitions(Integer.parseInt(expected.text("partitions")))
+                            .engine(expected.protocol().engine(Protocol.ELECTION_TIMEOUT))
+                            .options(options())
+                            .stateMachine(newState)
+                            .start(open(id), WantedMembers.of(expected.text("wanted"))));
+        }
+        return Map.copyOf(partitions);
+    }
+
     private Node open(String id) throws IOException {
         boolean knowsOnlyItself =
                 expected.words("joined").contains(id) || expected.find("wanted").isPresent();
-        Set<PeerId> peers = knowsOnlyItself ? Set.of(PeerId.of(id)) : peers("founders");
+        Set<PeerId> peers = peers(knowsOnlyItself ? List.of(id) : founders);
         Storage storage = StorageCheck.open(sample, expected, id);
         storages.put(id, storage);
         nodes.push(Node.start(network.transport(PeerId.of(id), address(id), peers), self -> storage));
@@ -110,16 +136,20 @@ final class SampleNodes implements AutoCloseable {
         String id = node.self().value();
         Replica.Builder builder = node.replica(group)
                 .engine(expected.protocol().engine(ELECTION_TIMEOUT))
-                .witnesses(peers("witnesses"))
+                .witnesses(peers(expected.words("witnesses")))
                 .stateMachine(state)
-                .options(ReplicaOptions.builder()
-                        .requestTimeout(Waiting.LIMIT)
-                        .version(VERSION)
-                        .snapshotOnClose(false)
-                        .compressSnapshots(expected.find("compressed").isPresent())
-                        .build());
+                .options(options());
         replicas.put(List.of(id, group), start(id, builder));
         states.put(List.of(id, group), state);
+    }
+
+    private ReplicaOptions options() {
+        return ReplicaOptions.builder()
+                .requestTimeout(Waiting.LIMIT)
+                .version(VERSION)
+                .snapshotOnClose(false)
+                .compressSnapshots(expected.find("compressed").isPresent())
+                .build();
     }
 
     private Replica start(String id, Replica.Builder builder) throws IOException {
@@ -129,13 +159,13 @@ final class SampleNodes implements AutoCloseable {
             return autopilot.replica();
         }
         if (!expected.words("formed without").contains(id)) {
-            builder.formWithout(peers("formed without"));
+            builder.formWithout(peers(expected.words("formed without")));
         }
         return (expected.words("joined").contains(id) ? builder.join() : builder).start();
     }
 
-    private Set<PeerId> peers(String key) {
-        return expected.words(key).stream().map(PeerId::of).collect(Collectors.toSet());
+    private static Set<PeerId> peers(List<String> ids) {
+        return ids.stream().map(PeerId::of).collect(Collectors.toSet());
     }
 
     /** Returns whether a founder runs without which the group was formed. */
@@ -144,7 +174,7 @@ final class SampleNodes implements AutoCloseable {
     }
 
     List<String> members() {
-        return Stream.concat(expected.words("founders").stream(), expected.words("joined").stream())
+        return Stream.concat(founders.stream(), expected.words("joined").stream())
                 .filter(id -> !expected.words("left").contains(id) && !absent.contains(id))
                 .toList();
     }
@@ -171,6 +201,7 @@ final class SampleNodes implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (network) {
+            partitions.values().forEach(Partitions::close);
             Autopilot.closeAll(autopilots);
             while (!nodes.isEmpty()) {
                 nodes.pop().close();

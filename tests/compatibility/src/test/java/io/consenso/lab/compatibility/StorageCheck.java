@@ -21,6 +21,7 @@ import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Compares a storage with what the released build read from it. The values of a group cannot show a loss on one node,
@@ -54,7 +55,8 @@ final class StorageCheck {
         assertThat(Long.toHexString(storage.storageId()))
                 .as("the storage id of %s", node)
                 .isEqualTo(expected.text("storage/" + node));
-        for (String group : expected.words("groups")) {
+        List<String> ownGroups = expected.words("groups/" + node);
+        for (String group : ownGroups.isEmpty() ? expected.words("groups") : ownGroups) {
             new StoredGroup(storage, group).verify();
             Log log = storage.log(group);
             long snapshot = storage.snapshots(group)

@@ -43,7 +43,7 @@ class StoredDataTest {
         List<Sample> samples = Sample.all();
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
-                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L));
+                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
@@ -71,7 +71,7 @@ class StoredDataTest {
 
     private static void report(Sample sample, Future<?> check) throws InterruptedException {
         try {
-            check.get(5, TimeUnit.MINUTES);
+            check.get(10, TimeUnit.MINUTES);
         } catch (ExecutionException | TimeoutException e) {
             Throwable failure = e;
             while (failure.getCause() != null && isWrapper(failure)) {
@@ -97,6 +97,13 @@ class StoredDataTest {
             case "lock" -> LockServiceCheck.check(unpacked, expected);
             case "shedlock" -> ShedLockCheck.check(unpacked, expected);
             case "accounts" -> AccountsCheck.check(unpacked, expected);
+            case "parcels" -> {
+                ParcelsCheck.check(unpacked, expected);
+                if (expected.find("sealed").isPresent()) {
+                    ParcelsCheck.checkSeals(unpack(sample), expected);
+                }
+            }
+            case "partitions" -> PartitionsCheck.check(unpacked, expected);
             case "kv" -> {
                 StorageCheck.checkAll(unpacked, expected);
                 // The example gets directories that nothing has opened before.

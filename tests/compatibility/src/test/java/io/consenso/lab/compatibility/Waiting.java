@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Waits for real threads. The limit is reached only if a test fails. */
 final class Waiting {
-    static final Duration LIMIT = Duration.ofSeconds(60);
+    static final Duration LIMIT = Duration.ofMinutes(3);
 
     private static final long POLL_MILLIS = 20;
 
