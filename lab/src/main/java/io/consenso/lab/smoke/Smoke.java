@@ -104,6 +104,7 @@ public final class Smoke implements Callable<Integer> {
                 new MembersScenario(),
                 new SlowLinkScenario(),
                 new MachineScenario(hangSeconds),
+                new UpgradeScenario("0.4", new Version(4, 2)),
                 new UpgradeScenario("0.3", new Version(3, 2)),
                 new UpgradeScenario("0.2", new Version(1, 1)),
                 new MigrationScenario(false),
