@@ -85,6 +85,32 @@ class ReleasedProgramsTest {
                 """);
     }
 
+    @Test
+    void theProgramsWithPartitionsMigrationsAndCodecsCompileAndRun() throws IOException, InterruptedException {
+        assertPrints("0.4", """
+                the counter passed its trial
+                the tickets passed their trial
+                the driver has 498 left
+                tickets: 498, then 498
+                refused: SOLD_OUT, commands: 4
+                a remote client follows new histories
+                494
+                JSON: {"count":2}, the same with Jackson 3: true, seconds: 7
+                job: JobId[value=6]
+                tools: 42
+                readings: [3, 2], then [3]
+                mail: m1, next: 1, duplicate: DUPLICATE_KEY, left: 0
+                the outbox sends reserved, then sold
+                the lease fires: expire ada
+                partitions: 4, left: 496, partitions with orders: 1, metrics: true
+                the queue passed its checks
+                urgent is taken first
+                in the heap, returned: 1
+                with a state machine, left: 990
+                with partitions, tally: 5 in 4
+                """);
+    }
+
     private void assertPrints(String release, String expected) throws IOException, InterruptedException {
         compile(release, writeSources(programs(release)));
 
@@ -120,7 +146,7 @@ class ReleasedProgramsTest {
         return sources;
     }
 
-    /** Replaces fixed addresses and paths by local ones, and fills the gap that Getting started leaves. */
+    /** Makes addresses and paths local, fits partitions to one node, and fills the gap that Getting started leaves. */
     private static String completed(String block) {
         List<Integer> ports = LocalCluster.freePorts(3);
         return block.replace(", 7001)", ", " + ports.get(0) + ")")
@@ -128,6 +154,9 @@ class ReleasedProgramsTest {
                 .replace(", 7003)", ", " + ports.get(2) + ")")
                 .replace("\"10.0.0.4\", 7000", "\"127.0.0.1\", PORT")
                 .replace("\"10.0.0.4:7000\"", "\"127.0.0.1:\" + PORT")
+                .replace("\"one:7000\", \"two:7000\"", "\"127.0.0.1:\" + PORT")
+                .replace("\"one:7000\"", "\"127.0.0.1:\" + PORT")
+                .replace(".partitions(64)", ".partitions(4).copies(1).options(PATIENT)")
                 .replace("/etc/counter/members", "members")
                 .replace("peers = ...;", "peers = PEERS;");
     }

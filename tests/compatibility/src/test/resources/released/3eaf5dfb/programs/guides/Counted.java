@@ -1,0 +1,3 @@
+package guides;
+
+// block wrappers-1

@@ -1,0 +1,3 @@
+package guides;
+
+// block timers-and-change-feeds-1

@@ -1,0 +1,3 @@
+package guides;
+
+// block change-your-application-10

@@ -1,0 +1,1 @@
+// block spring-boot-1
