@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.digest;
 import io.consenso.Bytes;
 import io.consenso.runtime.internal.request.Reply;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ final class OutcomeRecorder implements CallDigest {
     private long heapBytes;
     private long heapBytesMax;
     private boolean isFull;
+    private int callCount;
+    private @Nullable BitSet rejections;
     private int lastCount = 1;
 
     // Of the current call.
@@ -47,11 +50,13 @@ final class OutcomeRecorder implements CallDigest {
         if (made == null) {
             return null;
         }
-        var outcome = new EntryOutcome(index, timeMillis, (int) digest.mark(), made, heapBytes);
+        var outcome = new EntryOutcome(index, timeMillis, (int) digest.mark(), made, heapBytes, callCount, rejections);
         lastCount = Math.max(1, made.size());
         calls = null;
         heapBytes = 0;
         isFull = false;
+        callCount = 0;
+        rejections = null;
         return outcome;
     }
 
@@ -137,6 +142,11 @@ final class OutcomeRecorder implements CallDigest {
         if (calls == null) {
             calls = new ArrayList<>(lastCount);
         }
+        if (reply != null && reply.isRejection()) {
+            rejections = rejections == null ? new BitSet() : rejections;
+            rejections.set(callCount);
+        }
+        callCount++;
         isFull |= heapBytes + size > heapBytesMax;
         if (!isFull) {
             calls.add(CallOutcome.of(subject, reply, replyHash, left));

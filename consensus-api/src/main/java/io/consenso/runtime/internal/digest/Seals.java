@@ -181,19 +181,29 @@ public final class Seals {
 
     /** Returns whether other replies were accepted so far, but only one side has rejected a command of this entry. */
     private boolean endsTolerance(SealReader.SealedEntry sealed) throws MalformedFrameException {
-        if (trust.tolerance() != Trust.Tolerance.REPLIES
-                || !trust.acceptsDifferences()
-                || sealed.index() != base.index()) {
-            return false;
-        }
-        SealReader reader = new SealReader(sealed.calls());
-        for (int i = 0; i < base.calls().size() && reader.hasMore(); i++) {
-            boolean isRejected = base.calls().get(i).replyBytes() == CallOutcome.REJECTED;
-            if (isRejected != (SealedCall.read(reader).kind() == SealWriter.REJECTED)) {
+        return trust.tolerance() == Trust.Tolerance.REPLIES
+                && trust.acceptsDifferences()
+                && sealed.index() == base.index()
+                && hasOtherRejection(base, sealed.calls());
+    }
+
+    /**
+     * Returns whether only one side has rejected a command of an entry whose digest differs. A seal may have only the first
+     * calls. An own rejection beyond them counts if nothing else explains the difference.
+     */
+    private boolean hasOtherRejection(EntryOutcome own, Bytes sealedCalls) throws MalformedFrameException {
+        SealReader reader = new SealReader(sealedCalls);
+        boolean isExplained = trust.mismatch() != null;
+        int i = 0;
+        for (; i < own.callCount() && reader.hasMore(); i++) {
+            SealedCall call = SealedCall.read(reader);
+            if (own.isRejected(i) != (call.kind() == SealWriter.REJECTED)) {
                 return true;
             }
+            isExplained |=
+                    i < own.calls().size() && !call.hasReplyOf(own.calls().get(i));
         }
-        return false;
+        return !isExplained && own.hasRejectionFrom(i);
     }
 
     /** The first mismatch describes a difference best, so only a stronger one replaces it. */

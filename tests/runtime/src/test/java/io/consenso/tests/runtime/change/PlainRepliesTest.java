@@ -13,8 +13,12 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a plain state machine whose states are equal, but whose replies never are. */
@@ -115,6 +119,36 @@ class PlainRepliesTest extends ReplicaTest {
         restartAll();
         assertAllServe();
         assertThat(texts(cluster.peer(1))).startsWith("a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8000, 8", "40, 100000", "1, 2200000"})
+    void aRejectionHaltsAlsoIfTheSealHasNoRoomForItsCall(int count, int replyBytes) {
+        PeerId only = start(1);
+        hooks(only).reply = reply -> Bytes.wrap(new byte[replyBytes]);
+        IntStream.rangeClosed(1, count)
+                .mapToObj(i -> send(only, i == count ? "last" : "x"))
+                .toList()
+                .forEach(reply -> cluster.await(reply, SOON));
+        run(1_000);
+        rejectOnAll("last");
+        restartAll();
+
+        assertThat(cluster.halted()).containsKey(only);
+    }
+
+    @Test
+    void rejectionsAmongManyOtherRepliesHaltNothing() {
+        PeerId leader = startDiffering(3);
+        rejectOnAll("refused");
+        List<CompletableFuture<Bytes>> sent = IntStream.range(0, 8_000)
+                .mapToObj(i -> send(leader, i % 100 == 99 ? "refused" : "x"))
+                .toList();
+        run(5_000);
+        assertThat(sent).allMatch(CompletableFuture::isDone);
+        restartAll();
+
+        assertAllServe();
     }
 
     @Test
