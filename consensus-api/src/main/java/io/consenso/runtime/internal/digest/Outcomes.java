@@ -44,7 +44,7 @@ public final class Outcomes {
         this.replay = replay;
         trust = new Trust(tolerance(context.options(), isPlain && !context.countsOnSeals()));
         seals = new Seals(context, trust, replay, mismatchChanged);
-        preview = new SealPreview(context.name(), digest, replay);
+        preview = new SealPreview(context.name(), digest, replay, seals);
     }
 
     private static Tolerance tolerance(ReplicaOptions options, boolean mayRepliesDiffer) {
@@ -152,7 +152,7 @@ public final class Outcomes {
 
     /** Compares the state with the seals in the rest of the stored log. Call it before {@link #mayShow}. */
     public void lookAhead(long appliedIndex, LogView log) {
-        if (hasSeals && !trust.acceptsDifferences()) {
+        if (hasSeals && trust.tolerance() != Tolerance.ALL) {
             preview.follow(appliedIndex, log);
         }
     }

@@ -25,6 +25,7 @@ final class SealPreview {
     private final String name;
     private final RunningDigest digest;
     private final Replay replay;
+    private final Seals seals;
     private final ArrayDeque<Sealed> ahead = new ArrayDeque<>(1);
     private long readTo;
 
@@ -32,12 +33,13 @@ final class SealPreview {
     private long refutedBy;
 
     /** The digest after one entry, according to the seal in a later one. */
-    private record Sealed(long index, int digest, long sealIndex) {}
+    private record Sealed(long index, int digest, Bytes calls, long sealIndex) {}
 
-    SealPreview(String name, RunningDigest digest, Replay replay) {
+    SealPreview(String name, RunningDigest digest, Replay replay, Seals seals) {
         this.name = name;
         this.digest = digest;
         this.replay = replay;
+        this.seals = seals;
     }
 
     /** Returns whether a seal after the applied entry has another digest. Once caught up, only applied seals count. */
@@ -60,7 +62,11 @@ final class SealPreview {
         while (!ahead.isEmpty() && ahead.element().index() <= appliedIndex) {
             Sealed sealed = ahead.remove();
             OptionalInt own = digest.at(sealed.index());
-            refutedBy = own.isPresent() && own.getAsInt() != sealed.digest() ? sealed.sealIndex() : 0;
+            if (own.isEmpty() || own.getAsInt() == sealed.digest()) {
+                refutedBy = 0;
+            } else if (seals.wouldHold(sealed.index(), sealed.calls())) {
+                refutedBy = sealed.sealIndex();
+            }
         }
         if (!wasRefuted && refutes(appliedIndex)) {
             LOG.warn("{}: answers no queries, because it differs from the seal in entry {}", name, refutedBy);
@@ -93,7 +99,7 @@ final class SealPreview {
         reader.build();
         while (reader.hasMore()) {
             SealReader.SealedEntry entry = reader.entry();
-            ahead.add(new Sealed(entry.index(), entry.digest(), sealIndex));
+            ahead.add(new Sealed(entry.index(), entry.digest(), entry.calls(), sealIndex));
         }
     }
 }

@@ -187,6 +187,24 @@ public final class Seals {
                 && hasOtherRejection(base, sealed.calls());
     }
 
+    /** Returns whether a seal with another digest, which is not applied yet, would hold this replica. */
+    synchronized boolean wouldHold(long index, Bytes sealedCalls) {
+        if (!trust.acceptsDifferences()) {
+            return true;
+        }
+        try {
+            for (EntryOutcome own : unsealed) {
+                if (own.index() == index) {
+                    return hasOtherRejection(own, sealedCalls);
+                }
+            }
+            return false;
+        } catch (MalformedFrameException e) {
+            // If the entry is committed, applying it reports the damage.
+            return true;
+        }
+    }
+
     /**
      * Returns whether only one side has rejected a command of an entry whose digest differs. A seal may have only the first
      * calls. An own rejection beyond them counts if nothing else explains the difference.

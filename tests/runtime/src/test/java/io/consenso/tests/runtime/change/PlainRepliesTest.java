@@ -3,10 +3,12 @@
 package io.consenso.tests.runtime.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -149,6 +151,25 @@ class PlainRepliesTest extends ReplicaTest {
         restartAll();
 
         assertAllServe();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutAQuorumOnlyANewRejectionHidesTheState(boolean rejects) {
+        PeerId peer = startDiffering(3);
+        cluster.peers().forEach(cluster::crash);
+        rejectOnAll(rejects ? "b" : "");
+        restart(peer);
+        run(3_000);
+        CompletableFuture<Bytes> answer = cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL);
+        CompletableFuture<?> snapshot = cluster.checkpoint(peer);
+        run(3_000);
+
+        // An engine that stores no commit index applies nothing without a quorum.
+        assumeTrue(texts(peer).contains("a"));
+        assertThat(answer.isDone() && !answer.isCompletedExceptionally()).isEqualTo(!rejects);
+        assertThat(rejects && snapshot.isDone() && !snapshot.isCompletedExceptionally())
+                .isFalse();
     }
 
     @Test
