@@ -160,13 +160,14 @@ public final class ReplicaOptions {
     }
 
     public boolean snapshotOnClose() {
-        return set.snapshotOnClose.orElseGet(() -> !postponesSnapshots());
+        return set.snapshotOnClose.orElse(true);
     }
 
     /** An application that has put off all snapshots may have no working {@code snapshot} and {@code restore}. */
-    private boolean postponesSnapshots() {
+    boolean postponesSnapshots() {
         Builder defaults = builder();
-        return set.snapshotEntries > defaults.snapshotEntries
+        return set.snapshotOnClose.isEmpty()
+                && set.snapshotEntries > defaults.snapshotEntries
                 && set.snapshotBytes > defaults.snapshotBytes
                 && set.snapshotInterval.compareTo(defaults.snapshotInterval) > 0;
     }
@@ -475,9 +476,9 @@ public final class ReplicaOptions {
 
         /**
          * Sets whether {@link Replica#close} takes a snapshot if that is quick, so that the next start applies no command
-         * again. Turn it off in a test that must apply the log. Default: true, unless all three values of {@link
-         * #snapshotEvery} are above their defaults. The first snapshot of a replica is not taken then if the state machine
-         * writes nothing into it.
+         * again. Turn it off in a test that must apply the log. Default: true. The first snapshot of a replica is not
+         * taken at a close if the state machine writes nothing into it, or if this option is not set and all three values
+         * of {@link #snapshotEvery} are above their defaults.
          */
         public Builder snapshotOnClose(boolean takes) {
             snapshotOnClose = Optional.of(takes);

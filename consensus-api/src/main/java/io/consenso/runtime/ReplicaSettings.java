@@ -110,6 +110,7 @@ final class ReplicaSettings {
                 options.hasDefaultTrailing(),
                 options.defaultRetentionBytes(),
                 options.countsOnSeals(),
+                options.postponesSnapshots(),
                 callbacks,
                 new KnownIdentity(),
                 new Obstacles(host));

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
  * @param defaultRetentionBytes the limit of the events on disk, if it has set no retention
  * @param countsOnSeals whether it has chosen when replies are sealed, and so promises that they are deterministic
+ * @param postponesSnapshots whether it may rely on its log alone, as long as it has no snapshot
  */
 public record ReplicaContext(
         NodeResources node,
@@ -31,6 +32,7 @@ public record ReplicaContext(
         boolean hasDefaultTrailing,
         OptionalLong defaultRetentionBytes,
         boolean countsOnSeals,
+        boolean postponesSnapshots,
         Callbacks callbacks,
         KnownIdentity identity,
         Obstacles obstacles) {

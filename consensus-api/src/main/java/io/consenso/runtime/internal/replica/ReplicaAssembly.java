@@ -290,6 +290,7 @@ final class ReplicaAssembly {
 
     private boolean mayTakeLastSnapshot(CloseWait wait) {
         return context.options().snapshotOnClose()
+                && !(context.postponesSnapshots() && store.latest().isEmpty())
                 && !skipsLastSnapshot
                 && wait.hasTimeForSnapshot()
                 && !requests.isBatch()

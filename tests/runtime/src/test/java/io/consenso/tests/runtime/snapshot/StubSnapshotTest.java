@@ -89,6 +89,21 @@ class StubSnapshotTest extends ClusterTest<StateMachine> {
     }
 
     @Test
+    void aReplicaThatHasASnapshotTakesAnotherOne() {
+        options.snapshotEvery(1_000_000, 256 << 20, Duration.ofHours(6));
+        PeerId only = start(1, 1);
+        long first = checkpoint(only).index();
+        cluster.await(send(only, "command"), SOON);
+        node(only).run(cluster.replica(only).orElseThrow()::close);
+        run(3_000);
+        cluster.crash(only);
+        cluster.restart(only);
+        run(3_000);
+
+        assertThat(cluster.status(only).snapshotIndex()).isGreaterThan(first);
+    }
+
+    @Test
     void anEmptySnapshotIsNotStored() {
         snapshot = () -> OutputStream::flush;
         assertThat(countAcrossARestart()).isEqualTo(2);
