@@ -14,7 +14,7 @@ final class RetentionBytes {
     private static final long DEFAULT_MIN = ReplicaOptions.defaults().feedBytesMax();
     private static final long DEFAULT_MAX = ReplicaOptions.defaults().feedRetentionBytes();
 
-    /** The free space is read again when the feed has grown or shrunk by this much. */
+    /** The free space is read again when the feed has gained and lost this much together. */
     private static final long STEP_BYTES = 1 << 20;
 
     private final boolean isDefault;
@@ -22,7 +22,8 @@ final class RetentionBytes {
     private final long configuredMax;
     private final LongSupplier availableBytes;
     private long restoredBytes;
-    private long measuredAtBytes;
+    private long lastBytes;
+    private long turnoverBytes;
     private long share = Long.MAX_VALUE;
 
     /** @param defaultBytes the limit if the options have no retention */
@@ -36,8 +37,10 @@ final class RetentionBytes {
     /** Returns the limit for a feed that has this size now. */
     long limit(long keptBytes) {
         boolean mayShrink = configuredMin < configuredMax && keptBytes > configuredMin;
-        if (mayShrink && Math.abs(keptBytes - measuredAtBytes) >= STEP_BYTES) {
-            measuredAtBytes = keptBytes;
+        turnoverBytes += Math.abs(keptBytes - lastBytes);
+        lastBytes = keptBytes;
+        if (mayShrink && turnoverBytes >= STEP_BYTES) {
+            turnoverBytes = 0;
             share = availableBytes.getAsLong() / 4 + keptBytes / 4;
         }
         return Math.max(Math.max(configuredMin, restoredBytes), Math.min(configuredMax, share));

@@ -83,6 +83,23 @@ class EventStoreTest {
         assertThat(store.bytes() >> 20).isBetween(keptMebibytes, keptMebibytes + 5);
     }
 
+    @Test
+    void theDefaultRetentionRisesAgainWhenSpaceIsFreed() {
+        ReplicaOptions options = ReplicaOptions.defaults();
+        AtomicLong free = new AtomicLong(40 << 20);
+        var retention = new RetentionBytes(options, OptionalLong.of(options.feedRetentionBytes()), free::get);
+        var store = new EventStore("test", options, retention, Host.system(), lane, () -> false, this::newFile);
+        store.moveTo(rows);
+        for (int index = 1; index <= 4_096; index++) {
+            free.set(index < 2_048 ? 40 << 20 : 1L << 40);
+            store.add(index, 0, List.of(Bytes.wrap(new byte[16 << 10])), 0);
+            store.dropExpired(0);
+            store.published(index);
+        }
+
+        assertThat(store.bytes() >> 20).isGreaterThan(45);
+    }
+
     private static long firstIndex(EventStore store) {
         Place keptFrom = store.find(Place.after(0), 0).keptFrom();
         return keptFrom.index() + keptFrom.ordinal();
