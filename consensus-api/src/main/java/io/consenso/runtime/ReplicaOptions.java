@@ -540,7 +540,7 @@ public final class ReplicaOptions {
          *
          * <p>If neither is set, the limit is {@link #feedBytesMax} if that is set, but at least 16 MiB. Otherwise it is 1 GiB,
          * or less on a small volume: beyond 16 MiB, events take at most a quarter of the space that would be free without
-         * them. These defaults never shrink a feed that a start finds on the disk.
+         * them. These defaults never shrink a feed that a start finds in the snapshot.
          */
         public Builder feedRetentionBytes(long bytes) {
             feedRetentionBytes = OptionalLong.of(bytes);
