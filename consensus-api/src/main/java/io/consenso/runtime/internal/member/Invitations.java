@@ -45,6 +45,9 @@ public final class Invitations implements Duty {
     /** The pauses between the introductions to a peer whose frames this replica does not accept. */
     private final Map<PeerId, Backoff> strangers = new HashMap<>();
 
+    /** The members that have greeted this replica while it waits for its place. The founders may all have left. */
+    private final Set<PeerId> greeters = new TreeSet<>();
+
     private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
     private String warned = "";
     private volatile boolean isComplete;
@@ -93,6 +96,9 @@ public final class Invitations implements Duty {
 
     /** Records the answer to an invitation. Repeats the invitation at once if the process has only now started. */
     void onGreeting(Greeting greeting) {
+        if (greeting.isOfMember() && introductions.asksForReplacement() && greeters.add(greeting.from())) {
+            introduceAgain();
+        }
         Invitation open = invited.get(greeting.from());
         if (open == null) {
             return;
@@ -193,6 +199,10 @@ public final class Invitations implements Duty {
         Set<PeerId> peers = new TreeSet<>(invited.keySet());
         if (stored.isMember()) {
             peers.addAll(stored.peers().names());
+            if (!introductions.asksForReplacement()) {
+                greeters.clear();
+            }
+            peers.addAll(greeters);
         } else {
             founders.members().ifPresent(members -> peers.addAll(members.voters()));
             peers.addAll(founding.inquiry().toAsk());

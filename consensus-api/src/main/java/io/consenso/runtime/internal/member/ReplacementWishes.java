@@ -103,7 +103,7 @@ public final class ReplacementWishes {
         return isChanging || members.change().isPresent() || !attempts.isEmpty();
     }
 
-    /** Adds the voter that this replica has removed on its own. That voter asks only the founders. */
+    /** Adds the voter that this replica has removed on its own. */
     public void proceed(Progress progress, boolean isChanging) {
         Returning voter = removed;
         if (voter != null && progress.role() == Role.LEADER) {
@@ -190,7 +190,7 @@ public final class ReplacementWishes {
         }
     }
 
-    /** The voter has no log, so it asks only the founders. They pass its wish on. */
+    /** The voter has no log, so it asks the founders and the members that have greeted it. They pass its wish on. */
     private void addAgain(PeerId peer, Greeting wish, Progress progress, boolean isBusy) {
         Membership members = progress.membership();
         Place place = wish.said().getPlace();

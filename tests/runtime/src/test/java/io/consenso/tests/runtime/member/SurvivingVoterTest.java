@@ -229,6 +229,22 @@ class SurvivingVoterTest extends HistoryTest {
     }
 
     @Test
+    void aSurvivorThatIsNoFounderCrashesAtEachStep() {
+        for (int effects = 0; effects < 40; effects += 2) {
+            growFromOneToTwo();
+            cluster.joining(List.of(N1, N2)).replaceDisk(N1);
+            node(N2).crashAfterEffects(effects);
+            run(10_000);
+            node(N2).crash();
+            restart(N2);
+
+            awaitReturn(N1);
+
+            assertThat(propose(N1, "b")).isEqualTo(2);
+        }
+    }
+
+    @Test
     void aGroupWithALearnerWaitsAndNamesTheRemedy() {
         PeerId leader = startTwoOf(3);
         cluster.await(cluster.changeMembership(leader, now -> now.withLearner(N3, "")), SOON);
@@ -399,6 +415,14 @@ class SurvivingVoterTest extends HistoryTest {
 
     private static Membership withThreeMore(Membership members) {
         return members.withVoter(N3, "").withVoter(N4, "").withVoter(N5, "");
+    }
+
+    private void growFromOneToTwo() {
+        prepare(2, 1);
+        cluster.voters(peer -> List.of(N1)).joining(List.of(N2)).start();
+        cluster.await(cluster.changeMembership(leader(), now -> now.withVoter(N2, "")), SOON);
+        propose(N1, "a");
+        run(2_000);
     }
 
     private PeerId startTwoOf(int size) {
