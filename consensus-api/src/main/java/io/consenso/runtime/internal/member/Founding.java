@@ -135,7 +135,11 @@ final class Founding {
             return Optional.empty();
         } else if (!inquiry.members().isEmpty()) {
             return Optional.of("does not found the group, because it exists on " + inquiry.members()
-                    + ". Run consenso replace-disk " + self + ", or add it if it is no member any more");
+                    + ". Run consenso replace-disk " + self + ", or add it if it is no member any more. If they have"
+                    + " no leader, "
+                    + (context.replaceLostStorage()
+                            ? "start " + self + " with a new, empty directory, and with join as well"
+                            : "run consenso recover"));
         } else if (stored.record().isBound() && stored.record().idOf(self) != stored.storageId()) {
             return Optional.of("does not found the group, because it was founded with another storage of " + self
                     + ", and no member answers. "
@@ -146,6 +150,10 @@ final class Founding {
             return Optional.of(
                     "waits for all voters to form the group; no reply yet from " + silentFounders
                             + ". If one of them has never run and cannot be started, start all others with the same formWithout");
+        } else if (context.replaceLostStorage() && !inquiry.toAsk().isEmpty()) {
+            return Optional.of("does not found the group, because it replaces a lost storage, and " + inquiry.toAsk()
+                    + " may have the data. Start them. To found a new group, start " + self
+                    + " without replaceLostStorage");
         }
         return Optional.empty();
     }

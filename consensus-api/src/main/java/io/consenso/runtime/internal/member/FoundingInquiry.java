@@ -18,7 +18,8 @@ import java.util.TreeSet;
  *
  * <p>A process that stays silent may never have been started, or may not run this group at all. So the founder waits only
  * for a few rounds of questions, and {@link SecondGroupGuard} covers the case that the silence was misleading. Rounds are
- * counted, and not seconds, so that a pause of this process does not end the wait.
+ * counted, and not seconds, so that a pause of this process does not end the wait. A founder with
+ * {@code replaceLostStorage} has been told that the group exists, so silence never lets it found.
  */
 final class FoundingInquiry {
     /** With the pauses of {@link Invitations}, these rounds and the last wait take 2 s. */
@@ -30,6 +31,7 @@ final class FoundingInquiry {
     private final Set<PeerId> outside = new TreeSet<>();
     private final Set<PeerId> members = new TreeSet<>();
     private final Backoff afterwards = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
+    private final boolean trustsSilence;
     private int rounds;
     private long endsAtNanos = Duty.NEVER;
 
@@ -37,6 +39,7 @@ final class FoundingInquiry {
     FoundingInquiry(ReplicaContext context, GroupSetup<?> setup, StoredState stored) {
         boolean isEmpty =
                 !stored.isMember() && !stored.isRestored() && stored.engine().isEmpty();
+        trustsSilence = !context.replaceLostStorage();
         asked = new TreeSet<>();
         if (isEmpty && setup.founders().isPresent()) {
             asked.addAll(context.node().addresses().knownPeers());
@@ -65,7 +68,7 @@ final class FoundingInquiry {
 
     /** Counts a round of questions. */
     void onRound(long nowNanos) {
-        if (!asked.isEmpty() && rounds < ROUNDS && ++rounds == ROUNDS) {
+        if (!asked.isEmpty() && rounds < ROUNDS && ++rounds == ROUNDS && trustsSilence) {
             endsAtNanos = nowNanos + LAST_WAIT_NANOS;
         }
     }

@@ -245,6 +245,39 @@ class SurvivingVoterTest extends HistoryTest {
     }
 
     @Test
+    void theFounderOfARestoredGroupOfTwoNamesARemedyThatNeedsNoLeader() {
+        form();
+        cluster.peers().forEach(cluster::crash);
+        restoreOn(N1);
+        cluster.joinWithEmptyDisk(N2);
+        cluster.await(cluster.changeMembership(leader(), now -> now.withVoter(N2, "")), SOON);
+        run(2_000);
+
+        cluster.replaceDisk(N1);
+        run(30_000);
+
+        assertThat(problemOf(N1)).contains("empty directory, and with join as well");
+        cluster.joining(List.of(N1, N2)).replaceDisk(N1);
+        awaitReturn(N1);
+        assertThat(propose(N1, "b")).isEqualTo(2);
+    }
+
+    @Test
+    void theOnlyFounderWaitsForASurvivorThatIsDown() {
+        growFromOneToTwo();
+        cluster.crash(N2);
+
+        cluster.replaceDisk(N1);
+        run(30_000);
+
+        assertThat(cluster.leader()).isEmpty();
+        assertThat(problemOf(N1)).contains("[n2] may have the data");
+        restart(N2);
+        awaitReturn(N1);
+        assertThat(propose(N1, "b")).isEqualTo(2);
+    }
+
+    @Test
     void aGroupWithALearnerWaitsAndNamesTheRemedy() {
         PeerId leader = startTwoOf(3);
         cluster.await(cluster.changeMembership(leader, now -> now.withLearner(N3, "")), SOON);
