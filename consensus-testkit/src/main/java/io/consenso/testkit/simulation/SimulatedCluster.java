@@ -93,6 +93,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         this.engines = peer -> engine;
         this.newMachine = newMachine;
         this.voters = peer -> peers();
+        nodes().forEach(SimulatedNode::setInCluster);
         peers().forEach(peer -> program(peer, false));
     }
 

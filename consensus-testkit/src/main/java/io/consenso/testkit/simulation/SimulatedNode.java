@@ -45,6 +45,7 @@ public final class SimulatedNode {
 
     private @Nullable Node runtime;
     private Death death = Death.KILLED;
+    private boolean isInCluster;
 
     private record Working(Work what, long startedAt, Suspension suspension) {}
 
@@ -86,6 +87,15 @@ public final class SimulatedNode {
     /** Returns the host of the running process. Throws {@link IllegalStateException} if the node is down. */
     public Host host() {
         return process().host;
+    }
+
+    /** Returns whether a {@link SimulatedCluster} runs a replica here. */
+    boolean isInCluster() {
+        return isInCluster;
+    }
+
+    void setInCluster() {
+        isInCluster = true;
     }
 
     /** Returns the transport of the running process. Throws {@link IllegalStateException} if the node is down. */

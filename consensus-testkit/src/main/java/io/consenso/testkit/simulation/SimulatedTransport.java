@@ -41,10 +41,13 @@ final class SimulatedTransport implements Transport {
         return self().value();
     }
 
+    /** A node of a cluster has no address of a client, as in a real one. Every other node knows all nodes. */
     @Override
     public Set<PeerId> peers() {
-        return Stream.concat(process.simulation.nodes().stream().map(SimulatedNode::peer), added.stream())
-                .collect(Collectors.toUnmodifiableSet());
+        Stream<PeerId> given = process.simulation.nodes().stream()
+                .filter(other -> other.isInCluster() || !process.node.isInCluster())
+                .map(SimulatedNode::peer);
+        return Stream.concat(given, added.stream()).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Adds a peer. Every node is reachable under its id, so any other address is an error of the caller. */

@@ -164,9 +164,10 @@ class SecondGroupTest extends HistoryTest {
     }
 
     @Test
-    void aFounderDoesNotWaitIfAllOthersHaveAnswered() {
+    void aFounderWaitsNeitherForPeersThatHaveAnsweredNorForClients() {
         prepare(3, 1);
         cluster.voters(peer -> List.of(N1)).joining(List.of(N2, N3)).start();
+        node(OLD).start();
         run(200);
 
         assertThat(cluster.leader()).contains(N1);
