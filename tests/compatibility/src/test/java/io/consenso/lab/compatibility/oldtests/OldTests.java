@@ -105,7 +105,7 @@ public final class OldTests {
             return List.of();
         }
         Selection selection = suite.selection(api);
-        suite.copyInternalClasses(selection, work.resolve("internal"));
+        suite.copyInternalClasses(selection, internalClassesOf(suite));
         List<String> selected = new ArrayList<>();
         for (ClassFile test : tests) {
             Optional<String> objection = selection.objection(test);
@@ -124,6 +124,11 @@ public final class OldTests {
         return selected;
     }
 
+    /** A suite must not find classes of modules that it does not have. */
+    private Path internalClassesOf(Suite suite) {
+        return work.resolve("internal").resolve(suite.name());
+    }
+
     private static String shortName(String name) {
         return name.replace('/', '.').replaceFirst("^io\\.consenso\\.", "");
     }
@@ -136,7 +141,7 @@ public final class OldTests {
         List<Path> classPath = new ArrayList<>(suite.classPath(today, System.getProperty("version")));
         List<String> runnable = new ArrayList<>(release.equals("0.1") ? recompile(suite, tests, classPath) : tests);
         hanging.forEach(test -> runnable.add("!io.consenso." + test));
-        classPath.add(work.resolve("internal"));
+        classPath.add(internalClassesOf(suite));
         Path results = Files.createFile(work.resolve(suite.name() + ".results"));
         Process jvm = start(suite, classPath, results, runnable);
         if (!jvm.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {

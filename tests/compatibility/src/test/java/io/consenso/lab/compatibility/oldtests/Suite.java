@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -114,10 +115,27 @@ record Suite(Build old, String module, boolean replacesExamples) {
         });
         dependencies.stream().filter(jar -> jar.startsWith(today.root())).forEach(entries::add);
         oldClassPath().stream().filter(entry -> !isReplaced(entry)).forEach(entries::add);
-        entries.addAll(dependencies);
+        entries.addAll(withoutConflicts(dependencies, entries));
         // The starter compiles against this jar of Spring Boot 4, and hides it from its tests.
         entries.removeIf(entry -> entry.toString().contains("spring-boot-health"));
         return List.copyOf(entries);
+    }
+
+    /** A program chooses the version of a library. The jars of one group in Maven, such as Netty's, must not be mixed. */
+    private static List<Path> withoutConflicts(List<Path> dependencies, Set<Path> chosen) {
+        Set<Path> artifacts = chosen.stream().map(jar -> above(jar, 2)).collect(Collectors.toSet());
+        Set<Path> groups = dependencies.stream()
+                .filter(jar -> !chosen.contains(jar) && artifacts.contains(above(jar, 2)))
+                .map(jar -> above(jar, 3))
+                .collect(Collectors.toSet());
+        return dependencies.stream()
+                .filter(jar -> !groups.contains(above(jar, 3)))
+                .toList();
+    }
+
+    /** In a repository of Maven, a jar lies in GROUP/ARTIFACT/VERSION. */
+    private static Path above(Path jar, int levels) {
+        return jar.resolve("../".repeat(levels)).normalize();
     }
 
     /** Returns the sources of the classes that stay as they were. */
