@@ -186,15 +186,15 @@ class RunningGroupSettingsTest {
 
     @Test
     @Tag("process")
-    void locksMayBeAddedBesideAGroupThatHasLostItsBean(CapturedOutput log) {
+    void locksMayBeAddedOnceAGroupThatHasLostItsBeanIsRetired() {
         List<String> member = Apps.member("a", "a=" + Apps.address(), empty);
         apps.start(Tally.class, member, "consenso.coordination.enabled=false").close();
 
-        var context = apps.start(WithShedLock.class, member);
+        assertThat(apps.failure(WithShedLock.class, member)).contains("consenso.retired-groups=tally");
+        var context = apps.start(WithShedLock.class, member, "consenso.retired-groups=tally");
 
         assertThat(List.of("coordination", "shedlock"))
                 .allSatisfy(group -> assertThat(Apps.replica(context, group)).isNotNull());
-        assertThat(log).contains("[tally], which have no state machine");
     }
 
     @ParameterizedTest
