@@ -586,7 +586,7 @@
   <profiles>
     <profile>
       <!-- Generated code that is compiled against version 4 does not link with 3.25. The flatten plugin lets no
-           profile override a managed version, so users still get version 4; lab/new-project checks that. -->
+           profile override a managed version, so users still get version 4; lab/check new-project checks that. -->
       <id>oldest-protobuf</id>
       <activation>
         <file>
@@ -604,7 +604,7 @@
       </dependencyManagement>
     </profile>
     <profile>
-      <!-- -Dpeers: also other consensus libraries, which lab/benchmark compares with Consenso. -->
+      <!-- -Dpeers: also other consensus libraries, which lab/bench throughput compares with Consenso. -->
       <id>peers</id>
       <activation>
         <property>

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** {@code lab/versions} runs the check with real jars of other versions. */
+/** {@code lab/check versions} runs the check with real jars of other versions. */
 final class ProtobufVersionTest {
     @Test
     void acceptsTheVersionOfTheBuild() {

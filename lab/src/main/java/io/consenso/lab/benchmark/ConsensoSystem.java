@@ -64,7 +64,7 @@ class ConsensoSystem implements BenchSystem {
         NettyOptions.Builder network = NettyOptions.builder(id(group.self()), peers);
         if (group.system().endsWith("-tls")) {
             String certificates =
-                    requireNonNull(System.getenv("BENCHMARK_TLS"), "lab/benchmark creates the certificates");
+                    requireNonNull(System.getenv("BENCHMARK_TLS"), "lab/bench throughput creates the certificates");
             network.tls(TlsOptions.in(Path.of(certificates, id(group.self()).value())));
         }
         transport = NettyTransport.bind(network.build());

@@ -56,11 +56,11 @@
  * s, and queues of 1,024 requests. Each of its replicas has its own RocksDB and about ten threads, so give it at most a
  * few hundred groups.
  *
- * <p>For example: {@code lab/groups --systems=consenso-raft,sofa-jraft --groups=100 --each=10 --warm-up=30}.
+ * <p>For example: {@code lab/bench groups --systems=consenso-raft,sofa-jraft --groups=100 --each=10 --warm-up=30}.
  *
- * <p>In {@code lab/groups}, the callback of a write submits the next one.
+ * <p>In {@code lab/bench groups}, the callback of a write submits the next one.
  *
- * <p>To measure beside a release, run {@code lab/benchmark systems=consenso-raft,consenso-raft@0.2 tests=write
+ * <p>To measure beside a release, run {@code lab/bench throughput systems=consenso-raft,consenso-raft@0.2 tests=write
  * failovers=0}.
  */
 @NullMarked

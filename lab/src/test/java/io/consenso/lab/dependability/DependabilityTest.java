@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks what {@code lab/dependability} computes and measures, and that the manual lists every fault. */
+/** Checks what {@code lab/bench dependability} computes and measures, and that the manual lists every fault. */
 class DependabilityTest {
     private static final Path FAULTS = Path.of("..", "docs", "internals", "faults.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\w+) \\| (`[^|]+`) \\|");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Tests that the scripts do what their names say, and runs {@code lab/regression-cases.txt}. */
+/** Tests that the scripts do what their names say, and runs {@code regression-cases.txt}. */
 class ExploreTest {
     private static final Pattern LINE =
             Pattern.compile("--script=(\\S+) --engine=(\\S+) --leases=(on|off) --seed=(\\d+) --case='(.*)'");
@@ -113,7 +113,7 @@ class ExploreTest {
 
     @TestFactory
     Stream<DynamicTest> theRegressionCasesPass() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("regression-cases.txt"));
+        List<String> lines = Files.readAllLines(Path.of("src/test/resources/regression-cases.txt"));
         return lines.stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> DynamicTest.dynamicTest(line, () -> {

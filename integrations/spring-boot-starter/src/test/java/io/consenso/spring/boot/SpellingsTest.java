@@ -24,7 +24,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Gives each spelling of a table to each way of setting a value. {@code lab/chart} gives the same table to Helm. */
+/**
+ * Gives each spelling of a table to each way of setting a value. {@code lab/check chart} gives the same table to Helm.
+ */
 @Tag("long")
 class SpellingsTest {
     private record Kind(String property, OptionSpec.Builder flag, Function<ConsensoProperties, Object> value) {}

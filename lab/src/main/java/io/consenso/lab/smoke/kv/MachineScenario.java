@@ -59,7 +59,7 @@ public final class MachineScenario implements Scenario {
         Path data = temporary.toRealPath();
         FaultyDisk disk = FaultyDisk.compile(launcher, data);
         List<String> command =
-                List.of(launcher.resolveSibling("../lab/run").toString(), BackedUpNode.class.getName(), "node");
+                List.of(launcher.resolveSibling("../lab/src/main/sh/run").toString(), BackedUpNode.class.getName(), "node");
         List<String> flags =
                 List.of("--snapshot-bytes", Integer.toString(KEYS_PER_SNAPSHOT * VALUE_BYTES), "--free-bytes-min=0");
         try (KvCluster cluster = KvCluster.withHostNames(command, protocol, data, flags)) {

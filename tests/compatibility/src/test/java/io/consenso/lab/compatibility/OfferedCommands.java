@@ -33,6 +33,7 @@ final class OfferedCommands {
 
     private static final Pattern MAIN_CLASS = Pattern.compile("io\\.consenso\\.[a-z.]+[A-Z]\\w+");
     private static final Pattern FORWARD = Pattern.compile("(?m)^exec .*/\\.\\./(lab/[a-z]+)\"");
+    private static final Pattern MEASUREMENT = Pattern.compile("(?m)^exec .*/\\.\\./lab/bench\" ([a-z-]+)");
     private static final Pattern FORWARDED_COMMAND =
             Pattern.compile("(?m)^\\[\\[ \\S+ == (\\w+) ]] && exec .*/\\.\\./(lab/[a-z]+)\"");
 
@@ -78,6 +79,9 @@ final class OfferedCommands {
         }
         for (Matcher forward = FORWARD.matcher(text); forward.find(); ) {
             addScript(name, root.resolve(forward.group(1)));
+        }
+        for (Matcher forward = MEASUREMENT.matcher(text); forward.find(); ) {
+            addScript(name, root.resolve("lab/src/main/sh/bench").resolve(forward.group(1)));
         }
         for (Matcher forward = FORWARDED_COMMAND.matcher(text); forward.find(); ) {
             addScript(name + " " + forward.group(1), root.resolve(forward.group(2)));

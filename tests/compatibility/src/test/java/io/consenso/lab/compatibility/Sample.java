@@ -20,8 +20,8 @@ import java.util.List;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * An archive that a released build has written with {@code lab/write-samples}. It has a directory for each node, and
- * the file {@code expected.txt}.
+ * An archive that a released build has written with {@code tests/compatibility/write-samples}. It has a directory for
+ * each node, and the file {@code expected.txt}.
  *
  * @param release the number of the release
  * @param name the program that wrote it, and the engine

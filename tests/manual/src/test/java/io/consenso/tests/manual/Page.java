@@ -56,9 +56,9 @@ record Page(String name, String text) {
     static List<Page> all() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
                 Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            Stream<Path> examples = Stream.of("examples", "examples/jobs", "examples/etcd-server")
+            Stream<Path> readmes = Stream.of("examples", "examples/jobs", "examples/etcd-server", "lab")
                     .map(folder -> ROOT.resolve(folder).resolve("README.md"));
-            return Stream.concat(Stream.concat(top, docs), examples)
+            return Stream.concat(Stream.concat(top, docs), readmes)
                     .map(file -> ROOT.relativize(file).toString().replace('\\', '/'))
                     .filter(name -> name.endsWith(".md"))
                     .sorted()

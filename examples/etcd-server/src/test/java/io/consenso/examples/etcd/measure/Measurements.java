@@ -10,7 +10,7 @@ import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command line of {@code lab/etcd}. */
+/** The command line of {@code lab/bench etcd}. */
 @Command(
         name = "etcd",
         description = "Measures the etcd example, with three members. Without a command, it measures the speed.",

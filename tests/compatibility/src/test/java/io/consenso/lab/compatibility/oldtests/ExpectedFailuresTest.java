@@ -60,7 +60,7 @@ class ExpectedFailuresTest {
 
     @Test
     void theListOfTheProjectHasOnlyAllowedReasons() throws IOException {
-        assertThat(ExpectedFailures.parse(Files.readAllLines(Path.of("../../lab/old-tests-expected.txt")), "0.1")
+        assertThat(ExpectedFailures.parse(Files.readAllLines(Path.of("old-tests-expected.txt")), "0.1")
                         .tests())
                 .isNotEmpty();
     }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs the tests of a release that use only public API against today's jars. {@code lab/old-tests} starts it. */
+/** Runs the tests of a release that use only public API against today's jars. {@code lab/check old-tests} starts it. */
 public final class OldTests {
     private static final int MINUTES_MAX = 15;
 
@@ -55,7 +55,7 @@ public final class OldTests {
 
     private boolean check(int passedMin) throws IOException, InterruptedException {
         ExpectedFailures expected =
-                ExpectedFailures.parse(Files.readAllLines(today.root().resolve("lab/old-tests-expected.txt")), release);
+                ExpectedFailures.parse(Files.readAllLines(today.root().resolve("tests/compatibility/old-tests-expected.txt")), release);
         Set<String> api = releasedTypes();
         Map<String, String> leftOut = new TreeMap<>();
         Map<Suite, List<String>> selected = new LinkedHashMap<>();

@@ -1,0 +1,146 @@
+# Functions for scripts that use other tools, or build a project outside the checkout.
+# The variables and functions that the scripts of the lab and of .ci share. Source this file.
+scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
+root=${scripts%/lab/src/main/sh}
+
+# Prints the comment at the top of the running script.
+describe() {
+  sed -n '2,${/^#/!q;s/^# \{0,1\}//p;}' "$0"
+}
+
+# answer_help ARGUMENT...: describes the running script and exits, if the first argument asks for that.
+answer_help() {
+  if [[ ${1:-} == -h || ${1:-} == --help ]]; then
+    describe
+    exit
+  fi
+}
+
+# dispatch FOLDER [NAME ARGUMENT...]: runs the script NAME of a folder beside this file. Without a name, it lists the
+# scripts with the first line of their comments.
+dispatch() {
+  local folder=$scripts/$1 name=${2:---help} script
+  if [[ $name == -h || $name == --help ]]; then
+    describe
+    echo
+    for script in "$folder"/*; do
+      printf '  %-16s %s\n' "${script##*/}" "$(sed -n '2s/^# //p' "$script")"
+    done
+  elif [[ $name != */* && -f $folder/$name ]]; then
+    exec "$folder/$name" "${@:3}"
+  else
+    echo "$1: '$name' is not one of: $(cd "$folder" && echo *)" >&2
+    exit 2
+  fi
+}
+
+# property NAME: prints a version from the root POM.
+property() {
+  sed -n "s:.*<$1>\([0-9].*\)</$1>.*:\1:p" "$root/pom.xml" | head -n 1
+}
+
+# copy_block DOCUMENT NAME PROJECT: writes the code block that follows the comment <!-- NAME --> to PROJECT/NAME.
+copy_block() {
+  mkdir -p "$(dirname "$3/$2")"
+  awk -v name="<!-- $2 -->" '$0 == name { found = 1 } found && /^```$/ { exit } inside { print } found && /^```./ { inside = 1 }' \
+    "$1" >"$3/$2"
+  [[ -s $3/$2 ]] || { echo "$1 has no code block $2" >&2; return 1; }
+}
+
+# local_repository DIRECTORY: creates a separate local repository with the jars of the last build, and sets the array
+# $maven to a command that uses it. Other files come from the user's local repository, or else from Maven Central.
+local_repository() {
+  local version pom module name folder
+  version=$(property revision)
+  for pom in "$root"/{bom,consensus-*,integrations/*}/.flattened-pom.xml; do
+    module=${pom%/*}
+    name=${module##*/}
+    name=consensus-${name#consensus-}
+    folder=$1/repository/io/consenso/$name/$version
+    mkdir -p "$folder"
+    cp "$pom" "$folder/$name-$version.pom"
+    [[ ! -f $module/target/$name-$version.jar ]] || cp "$module/target/$name-$version.jar" "$folder"
+  done
+  local shared="<id>shared</id><url>file://$HOME/.m2/repository</url>
+    <releases><checksumPolicy>ignore</checksumPolicy></releases><snapshots><enabled>false</enabled></snapshots>"
+  cat >"$1/settings.xml" <<END
+<settings>
+  <profiles>
+    <profile>
+      <id>shared</id>
+      <repositories><repository>$shared</repository></repositories>
+      <pluginRepositories><pluginRepository>$shared</pluginRepository></pluginRepositories>
+    </profile>
+  </profiles>
+  <activeProfiles><activeProfile>shared</activeProfile></activeProfiles>
+</settings>
+END
+  maven=("$root/mvnw" -B -gs "$1/settings.xml" -Dmaven.repo.local="$1/repository")
+}
+
+# supported NAME oldest|newest: prints a version from the table of docs/reference/modules.md.
+supported() {
+  awk -F ' *[|] *' -v name="$1" -v title="$2" '
+    $3 == "oldest" { for (i = 3; i < NF; i++) if ($i == title) column = i }
+    column && $2 == name { print $column; found = 1; exit }
+    END { if (!found) { print "docs/reference/modules.md has no " title " version of " name >"/dev/stderr"; exit 1 } }' \
+    "$root/docs/reference/modules.md"
+}
+
+# from_conda NAME=VERSION: installs a package of conda-forge into lab/target/tools, once, and prints its directory.
+from_conda() {
+  local prefix=$root/lab/target/tools/${1/=/-}
+  if [[ ! -f $prefix/installed ]]; then
+    command -v micromamba >/dev/null || { echo "needs $1; install it, or micromamba" >&2; return 1; }
+    rm -rf "$prefix"
+    micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$1" </dev/null >&2 || return 1
+    touch "$prefix/installed"
+  fi
+  echo "$prefix"
+}
+
+# in_browser NAME SCRIPT PACKAGE...: changes to lab/target/NAME, and puts a script of lab/src/test/js there, with Playwright
+# and these packages of npm.
+in_browser() {
+  if ! command -v chromium >/dev/null || ! command -v npm >/dev/null; then
+    echo "needs Chromium and Node.js 20; on Debian: sudo apt-get install chromium npm" >&2
+    return 1
+  fi
+  mkdir -p "$root/lab/target/$1" && cd "$root/lab/target/$1" && cp "$root/lab/src/test/js/$2" . &&
+    npm install --prefix . --silent --no-audit --ignore-scripts playwright-core@1.64.1 "${@:3}"
+}
+
+# jdk MAJOR: prints the home of such a JDK. Takes it from conda-forge if none is installed.
+jdk() {
+  local home
+  for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+    if [[ -x $home/bin/javac ]] && grep -qs "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
+      echo "$home"
+      return
+    fi
+  done
+  home=$(from_conda "openjdk=$1") && echo "$home/lib/jvm"
+}
+
+# release_in DIRECTORY: prints the absolute path of a directory that ./release has written.
+release_in() {
+  [[ -d $1/repository/io/consenso/consensus-bom ]] || { echo "$1 has no release; run ./release" >&2; return 1; }
+  (cd "$1" && pwd)
+}
+
+released_version() {
+  ls "$1/repository/io/consenso/consensus-bom"
+}
+
+# free_ports OFFSET...: prints a port such that no socket has it plus one of the offsets, which are below 11,000.
+free_ports() {
+  local first offset
+  while true; do
+    first=$((10000 + RANDOM % 9000))
+    for offset in "$@"; do
+      ! grep -qs ":$(printf %04X $((first + offset))) " /proc/net/tcp{,6} || continue 2
+    done
+    echo $first
+    return
+  done
+}
