@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Tests rules that random runs rarely or never violate. Each test is the only one that detects some planted bug. */
+/** Tests rules that random runs rarely or never violate. */
 class PaxosRareScenarioTest {
     private static final long OLD = ballot(1, 2);
 

@@ -9,7 +9,6 @@ import io.consenso.examples.Protocol;
 import io.consenso.lab.mutation.Mutant;
 import io.consenso.lab.mutation.MutantLoader;
 import io.consenso.lab.mutation.MutantSelection;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -22,9 +21,6 @@ import org.junit.jupiter.api.TestFactory;
 class ExplorerMutantTest {
     private static final long BUDGET = 10_000;
     private static final long SEED = Long.getLong("consenso.mutants.seed", 1);
-    private static final Path[] SOURCES = Stream.of("consensus-api", "consensus-raft", "consensus-paxos")
-            .map(module -> Path.of("..", module, "src", "main", "java"))
-            .toArray(Path[]::new);
 
     /** @param where the script, the engine and the family */
     private record Planted(Mutant mutant, String where, String promise) {}
@@ -34,43 +30,25 @@ class ExplorerMutantTest {
                     new Mutant(
                             "read-with-promises-of-the-old-voters",
                             "A leader reads only with promises of the voters that decide next.",
-                            "io/consenso/paxos/Leading.java",
+                            "consensus-paxos/Leading.java",
                             "return hasPromises() && node().chosen()",
                             "return node().chosen()"),
                     "grow-3-5 paxos leader-mute",
                     "linearizability"),
             new Planted(
                     new Mutant(
-                            "old-voters-stop-campaigning",
-                            "An old voter can become leader until the change is complete.",
-                            "io/consenso/paxos/Node.java",
-                            "return configurations.mayCampaign();",
-                            "return isVoter() && !isWitness(self);"),
-                    "replace-all paxos partitions",
-                    "recovery|availability"),
-            new Planted(
-                    new Mutant(
                             "stalled-leader-stays",
                             "A leader that cannot commit steps down if the others can.",
-                            "io/consenso/runtime/CommitWatch.java",
+                            "consensus-api/CommitWatch.java",
                             "engine.stepDownAndAbstain(ABSTAIN_TIMEOUTS * timeoutNanos);",
                             ""),
                     "sleep raft leader-stall",
-                    "availability"),
-            new Planted(
-                    new Mutant(
-                            "autopilot-founds-a-second-group",
-                            "Without mayFound, the loss of all disks leads to no new group.",
-                            "io/consenso/autopilot/Autopilot.java",
-                            "options.mayFound()",
-                            "true"),
-                    "auto-replace-disk raft outage",
-                    "one storage|durability|linearizability"));
+                    "availability"));
 
     @Tag("long")
     @TestFactory
     Stream<DynamicTest> everyMutantIsCaught() {
-        MutantLoader loader = MutantLoader.of(SOURCES);
+        MutantLoader loader = new MutantLoader();
         return PLANTED.stream()
                 .filter(planted -> MutantSelection.CURRENT.includes(planted.mutant))
                 .map(planted -> DynamicTest.dynamicTest(planted.mutant.name(), () -> {
@@ -83,7 +61,7 @@ class ExplorerMutantTest {
 
     @Test
     void everyMutantAppliesToTheSource() {
-        MutantLoader loader = MutantLoader.of(SOURCES);
+        MutantLoader loader = new MutantLoader();
         assertThat(PLANTED)
                 .allSatisfy(planted -> assertThatCode(() -> loader.mutatedSource(planted.mutant))
                         .doesNotThrowAnyException());

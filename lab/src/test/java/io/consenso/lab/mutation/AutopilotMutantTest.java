@@ -3,10 +3,18 @@
 package io.consenso.lab.mutation;
 
 import io.consenso.raft.TestedRaft;
+import java.util.List;
 
-/** Tests the bugs of {@link AutopilotMutants} with one engine, because the autopilot is the same for all engines. */
+/** Shows that a trial with an autopilot can fail, and that the unchanged code passes it. */
 final class AutopilotMutantTest extends MutantTest {
+    private static final Mutant MUTANT = new Mutant(
+            "silence-removes",
+            "A wanted member that is silent stays.",
+            "consensus-api/Steering.java",
+            "!wanted.contains(peer) && !conditions.isHealthy(peer)",
+            "!conditions.isHealthy(peer)");
+
     AutopilotMutantTest() {
-        super(TestedRaft.class, AutopilotMutants.all(), AutopilotProbe.class);
+        super(TestedRaft.class, List.of(MUTANT), AutopilotProbe.class);
     }
 }

@@ -3,10 +3,18 @@
 package io.consenso.lab.mutation;
 
 import io.consenso.raft.TestedRaft;
+import java.util.List;
 
-/** Tests the bugs of {@link FeatureMutants} with one engine, because the runtime is the same for all engines. */
+/** Shows that a trial with files, views, timers and a feed can fail, and that the unchanged code passes it. */
 final class FeatureMutantTest extends MutantTest {
+    private static final Mutant MUTANT = new Mutant(
+            "timer-fires-early",
+            "A timer fires only when the log time has reached it.",
+            "consensus-api/Timers.java",
+            "first.due() <= timeMillis",
+            "first.due() <= timeMillis + 20");
+
     FeatureMutantTest() {
-        super(TestedRaft.class, FeatureMutants.all(), FeatureProbe.class);
+        super(TestedRaft.class, List.of(MUTANT), FeatureProbe.class);
     }
 }

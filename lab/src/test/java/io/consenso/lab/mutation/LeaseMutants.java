@@ -19,7 +19,7 @@ final class LeaseMutants {
                 mutant(
                         "lease-measured-from-the-reply",
                         "A lease lasts from the time when its message was sent, not from the reply.",
-                        "engine/parts/ReadLease",
+                        "api/ReadLease",
                         "confirmed = round;",
                         "if (round > confirmed) { rounds.clear(); sent(round); } confirmed = round;",
                         durationTest),
@@ -69,7 +69,7 @@ final class LeaseMutants {
 
     private static Mutant mutant(
             String name, String rule, String type, String original, String replacement, String test) {
-        return new Mutant(name, rule, "io/consenso/" + type + ".java", original, replacement)
+        return new Mutant(name, rule, "consensus-" + type + ".java", original, replacement)
                 .foundBy("LeaseScenarioTest#" + test);
     }
 }

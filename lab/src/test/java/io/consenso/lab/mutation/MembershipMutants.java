@@ -4,13 +4,13 @@ package io.consenso.lab.mutation;
 
 import java.util.List;
 
-/** Bugs that break the rules of changes of the members, for each engine and for the runtime. */
+/** Bugs that break the safety rules of witnesses and of changes of the members, for each engine. */
 final class MembershipMutants {
     private MembershipMutants() {}
 
     private static Mutant mutant(
             String name, String rule, String type, String original, String replacement, String scenario) {
-        return new Mutant(name, rule, "io/consenso/" + type + ".java", original, replacement).foundBy(scenario);
+        return new Mutant(name, rule, "consensus-" + type + ".java", original, replacement).foundBy(scenario);
     }
 
     /** Returns bugs in joint consensus, and in the steps that all engines share. */
@@ -24,27 +24,6 @@ final class MembershipMutants {
                         "return quorumOf(membership).isVoter();",
                         "WitnessScenarioTest#aWitnessNeverLeads"),
                 mutant(
-                        "hand-over-to-a-witness",
-                        "A leader does not hand over to a witness.",
-                        "raft/Leader",
-                        "&& !node().isWitness(peer.peer())",
-                        "",
-                        "WitnessScenarioTest#aWitnessNeverLeads"),
-                mutant(
-                        "commands-sent-to-a-witness",
-                        "A witness receives no commands.",
-                        "raft/WitnessFeed",
-                        "peer.isWitness() ? entries.stream().map(Entry::forWitness).toList() : entries",
-                        "entries",
-                        "WitnessScenarioTest#theLeaderAndTheWitnessCommitWithoutTheOtherReplica"),
-                mutant(
-                        "witness-ahead-of-the-others",
-                        "A witness receives only what the other voters have, unless they are late.",
-                        "raft/WitnessFeed",
-                        "peer.isWitness() ? lastForWitnesses() : node.log().lastIndex()",
-                        "node.log().lastIndex()",
-                        "WitnessScenarioTest#theWitnessIsNeverAheadOfAReplicaThatAnswers"),
-                mutant(
                         "witness-has-what-no-disk-has",
                         "A witness receives only what a voter with data has on disk.",
                         "raft/WitnessFeed",
@@ -52,30 +31,9 @@ final class MembershipMutants {
                         "long last = Math.min(everywhere, node.log().lastIndex());",
                         "WitnessScenarioTest#theWitnessHasNothingThatTheLeaderCanLose"),
                 mutant(
-                        "witness-leaves-a-replica-behind",
-                        "A witness is slowed down while a replica with data catches up.",
-                        "raft/WitnessFeed",
-                        "pace.limit(voter, heardAt, node.now())",
-                        "Long.MAX_VALUE",
-                        "WitnessScenarioTest#aSlowReplicaThatIsBehindCatchesUpUnderLoad"),
-                mutant(
-                        "witness-as-fast-as-the-late-replica",
-                        "A witness receives fewer entries than a replica that catches up.",
-                        "engine/parts/WitnessPace",
-                        "+ index - voter.stored : 0;",
-                        "+ 2 * (index - voter.stored) : 0;",
-                        "WitnessScenarioTest#aSlowReplicaThatIsBehindCatchesUpUnderLoad"),
-                mutant(
-                        "witness-waits-for-a-replica-that-hangs",
-                        "A witness is not slowed down for a replica that stores nothing.",
-                        "engine/parts/WitnessPace",
-                        "return nowNanos - storedAt < waitNanos;",
-                        "return waitNanos > 0;",
-                        "WitnessScenarioTest#aReplicaThatStopsCatchingUpSlowsTheGroupOnlyForAShortTime"),
-                mutant(
                         "witness-becomes-a-voter-with-data",
                         "A witness that becomes another kind of member is removed first.",
-                        "engine/MembershipChange",
+                        "api/MembershipChange",
                         "if (known != null && known.isWitness() != requested.isWitness(peer)) {",
                         "if (known == null && requested.isWitness(peer) != requested.isWitness(peer)) {",
                         "WitnessScenarioTest#aWitnessDoesNotBecomeAnotherKindOfMember"),
@@ -122,27 +80,6 @@ final class MembershipMutants {
                         "return newest.contains(peer)",
                         "MembershipScenarioTest#r14_onlyACommittedRemovalIsReported"),
                 mutant(
-                        "restarted-removed-replica-campaigns",
-                        "A replica whose log has its removal accepts the report that this is committed.",
-                        "raft/Memberships",
-                        "committed.index() >= newest.index()",
-                        "committed.index() > newest.index()",
-                        "MembershipScenarioTest#r14_aRemovedServerThatRestartsIsToldAgain"),
-                mutant(
-                        "removal-outlives-a-return",
-                        "A replica that was added again ignores the report of its removal.",
-                        "raft/Memberships",
-                        "members.index() >= inLog.index() &&",
-                        "",
-                        "MembershipScenarioTest#r14_aLateReportDoesNotStopAServerThatWasAddedAgain"),
-                mutant(
-                        "removed-replica-not-told",
-                        "A replica that was down when it was removed learns it and stops its elections.",
-                        "raft/RaftEngine",
-                        "node.send(from, new Message.Removed(node.term(), removal.get()));",
-                        "",
-                        "MembershipScenarioTest#r14_aServerThatMissedItsRemovalDoesNotDisturbTheGroup"),
-                mutant(
                         "members-forgotten-at-restart",
                         "A restarted replica uses the members in its log.",
                         "raft/Recovery",
@@ -164,40 +101,19 @@ final class MembershipMutants {
                         "if (successor == null",
                         "MembershipScenarioTest#r10_s12_aNewLeaderChangesNothingBeforeItsNoOpIsCommitted"),
                 mutant(
-                        "change-during-a-transfer",
-                        "A leader that hands over changes no members.",
-                        "raft/Leader",
-                        "if (node().commitIndex() >= noopIndex && successor == null",
-                        "if (node().commitIndex() >= noopIndex",
-                        "MembershipScenarioTest#r32_aChangeDuringATransferIsIgnored"),
-                mutant(
                         "two-changes-at-once",
                         "No other change begins during a joint change.",
-                        "engine/MembershipChange",
+                        "api/MembershipChange",
                         "if (current.change().map(Change::isDecided).orElse(false)) { return Optional.of(",
                         "if (false) { return Optional.of(",
                         "MembershipScenarioTest#aChangeDuringAJointOneIsIgnored"),
                 mutant(
                         "outdated-change-accepted",
                         "A change is refused if the members have changed since the request was derived from them.",
-                        "engine/MembershipChange",
+                        "api/MembershipChange",
                         "if (requested.index() != current.index()) {",
                         "if (requested.index() > current.index()) {",
                         "ReplicaMembershipTest#ofTwoChangesOfTheSameMembersOneIsRefused"),
-                mutant(
-                        "new-voter-that-lags",
-                        "A new member votes only after it has caught up (4.2.1).",
-                        "raft/Reconfiguration",
-                        "after.stream().allMatch(voter -> before.contains(voter) || hasCaughtUp(voter)) &&",
-                        "",
-                        "MembershipScenarioTest#aChangeThatIsNotDecidedCanBeReplaced"),
-                mutant(
-                        "change-that-blocks-the-group",
-                        "A change needs a majority of the new voters that answers.",
-                        "raft/Reconfiguration",
-                        "&& Quorum.isMajority(after, this::hasCaughtUp)",
-                        "",
-                        "MembershipScenarioTest#aChangeThatWouldBlockTheGroupIsNotDecided"),
                 mutant(
                         "learner-counted-as-a-voter",
                         "A learner does not vote, and its copy of an entry does not count (4.2.1).",
@@ -206,47 +122,19 @@ final class MembershipMutants {
                         ".orElse(List.of(new TreeSet<>(membership.members().keySet())));",
                         "MembershipScenarioTest#entriesAreNotCommittedByALearner"),
                 mutant(
-                        "removed-voter-starts-no-election",
-                        "A removed voter can become leader until its removal is committed (4.2.2).",
-                        "raft/Memberships",
-                        "&& byIndex.values().stream().anyMatch(this::mayCampaignIn);",
-                        "&& quorum.isVoter();",
-                        "MembershipScenarioTest#r12_aRemovedServerCanLeadUntilItsRemovalIsCommitted"),
-                mutant(
-                        "removed-leader-leaves-too-early",
-                        "A removed leader leads until its removal is committed (4.2.2).",
-                        "raft/Reconfiguration",
-                        "return !node.isVoter() && node.membership().index() <= node.commitIndex();",
-                        "return !node.isVoter();",
-                        "MembershipScenarioTest#r12_aRemovedLeaderLeadsUntilItsRemovalIsCommitted"),
-                mutant(
-                        "removed-leader-hands-over-to-nobody",
-                        "A removed leader hands over.",
-                        "raft/Leader",
-                        "transfer(replication.peers().stream()); } else { reconfiguration.advance();",
-                        "} else { reconfiguration.advance();",
-                        "MembershipScenarioTest#r12_s37_aLeaderThatRemovesItselfHandsOver"),
-                mutant(
-                        "removed-leader-stays",
-                        "A removed leader steps down even if nobody takes over (4.2.2).",
-                        "raft/Leader",
-                        "return node().now() >= leavesAt || hasLostMajority(sinceLastTickNanos);",
-                        "return hasLostMajority(sinceLastTickNanos);",
-                        "MembershipScenarioTest#r12_aRemovedLeaderStepsDownAlthoughItsSuccessorIsNeverTold"),
-                mutant(
-                        "removed-member-not-told",
-                        "A removed member receives the entry that removes it.",
-                        "raft/Replication",
-                        "peers.remove(node.self());",
-                        "peers.keySet().removeIf(peer -> !membership.contains(peer)); peers.remove(node.self());",
-                        "MembershipScenarioTest#r14_aRemovedServerLearnsItsRemovalAndStartsNoElection"),
-                mutant(
                         "acknowledgement-of-a-removed-storage-counted",
                         "Acknowledgements of a removed member do not count for a new member with the same name.",
                         "raft/PeerProgress",
                         "return match >= addedAt;",
                         "return true;",
-                        "MembershipScenarioTest#r13_aLateAcknowledgementDoesNotCountForAPeerThatReturnsEmpty"));
+                        "MembershipScenarioTest#r13_aLateAcknowledgementDoesNotCountForAPeerThatReturnsEmpty"),
+                mutant(
+                        "late-founder-of-raft-commits-unnamed",
+                        "A voter counts only once it has stored the entry that names it.",
+                        "raft/Leader",
+                        "reached < node().membership().index()",
+                        "false",
+                        "CountedStorageTest#aLateFounderOfRaftCommitsNoCommandBeforeItHasStoredThatItCounts"));
     }
 
     /** Returns bugs in the alpha window of Multi-Paxos. */
@@ -260,13 +148,6 @@ final class MembershipMutants {
                         "transition.isVoter();",
                         "WitnessScenarioTest#aWitnessNeverLeads"),
                 mutant(
-                        "hand-over-to-a-witness",
-                        "A leader does not hand over to a witness.",
-                        "paxos/HandOver",
-                        "return !node.isWitness(voter)\n                && answers(voter)",
-                        "return answers(voter)",
-                        "WitnessScenarioTest#aWitnessNeverLeads"),
-                mutant(
                         "vote-of-a-witness-without-its-value",
                         "A new leader knows the commands for which a witness has voted, or has a quorum without it.",
                         "paxos/Promises",
@@ -274,33 +155,12 @@ final class MembershipMutants {
                         "",
                         "WitnessScenarioTest#aReplicaWithoutTheLastCommandIsNotElected"),
                 mutant(
-                        "witness-ahead-of-the-others",
-                        "A witness receives only what the other voters have, unless they are late.",
-                        "paxos/WitnessFeed",
-                        "if (!hasVoted && slot > lastWithout(voter)) {",
-                        "if (!isStored && !hasVoted && slot < 0) {",
-                        "WitnessScenarioTest#theWitnessIsNeverAheadOfAReplicaThatAnswers"),
-                mutant(
                         "witness-has-what-no-disk-has",
                         "A witness receives only what a voter with data has on disk.",
                         "paxos/WitnessFeed",
                         "        return isStored;",
                         "        return true;",
                         "WitnessScenarioTest#theWitnessHasNothingThatTheLeaderCanLose"),
-                mutant(
-                        "witness-leaves-a-replica-behind",
-                        "A witness is slowed down while a replica with data catches up.",
-                        "paxos/WitnessFeed",
-                        "pace.limit(voter, heardAt, node.now())",
-                        "Long.MAX_VALUE",
-                        "WitnessScenarioTest#aSlowReplicaThatIsBehindCatchesUpUnderLoad"),
-                mutant(
-                        "witness-knows-more-than-the-others",
-                        "A witness knows no slot to be chosen that the other voters could forget at a restart.",
-                        "paxos/WitnessFeed",
-                        "return node.isWitness(peer) ? watermarkForWitnesses() : node.chosen();",
-                        "return node.chosen();",
-                        "WitnessScenarioTest#aRestartedLeaderNeedsNothingFromTheWitness"),
                 mutant(
                         "new-voters-decide-too-early",
                         "The voters of a slot are those that were chosen at least alpha slots before it.",
@@ -339,14 +199,14 @@ final class MembershipMutants {
                 mutant(
                         "step-of-a-replaced-change-counted",
                         "A chosen step counts only if it follows the last one.",
-                        "engine/MembershipCodec",
+                        "api/MembershipCodec",
                         "return logged.getReplaces() == current.index() ? decode(logged) : current;",
                         "return decode(logged);",
                         "MembershipProposerTest#aStepOfAReplacedChangeIsIgnored"),
                 mutant(
                         "member-number-used-again",
                         "The number of a member is never used again, so that no ballot is.",
-                        "engine/MembershipChange",
+                        "api/MembershipChange",
                         "int number = known == null ? ++numbered : known.number();",
                         "int number = known == null ? members.size() + 1 : known.number();",
                         "MembershipScenarioTest#theNumberOfARemovedMemberIsNotUsedAgain"),
@@ -357,13 +217,6 @@ final class MembershipMutants {
                         "late / INCARNATIONS - round",
                         "-round",
                         "BallotTest#lateMembersHaveBallotsOfTheirOwn"),
-                mutant(
-                        "late-member-with-an-older-build",
-                        "Member 1,024 is added only when all members support it.",
-                        "paxos/MembershipProposer",
-                        "libraryVersion < LATE_MEMBERS_VERSION",
-                        "libraryVersion < 0",
-                        "MemberNumberTest#aGroupWithAnOlderBuildRefusesMemberNumber1024"),
                 mutant(
                         "promises-of-a-removed-storage-kept",
                         "What a removed member has promised does not count for a new storage with its name.",
@@ -379,33 +232,12 @@ final class MembershipMutants {
                         "owners.clear(); changed.members().forEach((peer, member) -> owners.put(member.number(), peer));",
                         "ConfigurationsTest#ballotsOfRemovedMembersRemainTheirs"),
                 mutant(
-                        "new-voter-that-is-behind",
-                        "A new member votes only after it has caught up.",
-                        "paxos/MembershipProposer",
-                        "if (!hasCaughtUp) { return; }",
-                        "",
-                        "MembershipScenarioTest#aNewVoterThatIsBehindDoesNotDecide"),
-                mutant(
-                        "silent-voters-decide",
-                        "A change needs new voters that answer.",
-                        "paxos/MembershipProposer",
-                        "if (ready.containsAll(added) && next.isQ1(ready) && next.isQ2(ready) && leader.mayProposeNext()) {",
-                        "if (leader.mayProposeNext()) {",
-                        "MembershipScenarioTest#aChangeThatWouldBlockTheGroupIsNotDecided"),
-                mutant(
                         "voters-that-the-quorums-do-not-fit",
                         "After a change, any two quorums still share a voter.",
                         "paxos/MembershipProposer",
                         "&& fits(wanted)) {",
                         ") {",
                         "MembershipScenarioTest#votersThatTheQuorumSizesDoNotFitAreRefused"),
-                mutant(
-                        "removed-leader-stays",
-                        "A removed leader hands over.",
-                        "paxos/Leading",
-                        "handOver.leave();",
-                        "",
-                        "MembershipScenarioTest#aRemovedLeaderHandsOverAndFollows"),
                 mutant(
                         "another-alpha-accepted",
                         "All members use the same alpha.",
@@ -442,26 +274,12 @@ final class MembershipMutants {
                         "if (hasPromises()) { handOver",
                         "LeaderAuthorityTest#aLeaderHandsOverOnlyWhenItKnowsWhatTheNewVotersHaveChosen"),
                 mutant(
-                        "new-voters-not-asked",
-                        "A leader requests the promises of voters of which it learns.",
-                        "paxos/Leading",
-                        "|| !hasPromises()",
-                        "",
-                        "LeaderAuthorityTest#aLeaderThatLearnsOfACompleteChangeRequestsThePromisesOfItsVoters"),
-                mutant(
                         "quorum-read-counts-a-name",
                         "A replica with a new storage does not answer its own quorum read for the lost one.",
                         "paxos/QuorumReads",
                         "if (node.isVoter()) {",
                         "{",
                         "LeaderAuthorityTest#aQuorumReadDoesNotCountAReplicaThatOnlyHasTheNameOfAVoter"),
-                mutant(
-                        "old-voter-starts-no-election",
-                        "An old voter can become leader until the change is complete.",
-                        "paxos/Configurations",
-                        "mayCampaign = transition.isVoter()",
-                        "mayCampaign = stable.isVoter()",
-                        "MembershipScenarioTest#oldVotersLeadUntilTheChangeIsComplete"),
                 mutant(
                         "change-completes-on-witnesses",
                         "The old voters leave only when a new voter with data knows what they have decided.",
@@ -470,26 +288,12 @@ final class MembershipMutants {
                         "",
                         "ChangeWithWitnessTest#theLastStepIsNotProposedWhileNoNewVoterWithDataKnowsTheOldSlots"),
                 mutant(
-                        "witness-stands-in-for-a-running-voter",
-                        "A witness completes a change only in place of a voter with data that has failed.",
-                        "paxos/MembershipProposer",
-                        "return !peers.hasVoted(voter, node.electionTimeoutNanos());",
-                        "return true;",
-                        "ChangeWithWitnessTest#theChangeWaitsForAVoterWithDataThatVotes"),
-                mutant(
                         "witness-knows-more-than-the-new-voters",
                         "A leader without a vote tells a witness only what a voter with data knows.",
                         "paxos/WitnessFeed",
                         "node.isVoter() ? node.durableChosen() : 0;",
                         "node.durableChosen();",
                         "ChangeWithWitnessTest#aLeaderThatLeavesTellsTheWitnessOnlyWhatANewVoterWithDataKnows"),
-                mutant(
-                        "witness-waits-for-the-disk-of-the-leader",
-                        "A leader whose disk hangs tells a witness what another voter with data knows.",
-                        "paxos/WitnessFeed",
-                        "isLate(node.self()) ? node.chosen() : node.durableChosen();",
-                        "node.durableChosen();",
-                        "WitnessScenarioTest#theOtherReplicaAndTheWitnessCommitAndTakeOverWhileTheDiskOfTheLeaderHangs"),
                 mutant(
                         "repeated-vote-reports-more-than-is-stored",
                         "A vote reports only chosen slots that the voter still knows after a restart.",
@@ -503,130 +307,13 @@ final class MembershipMutants {
                         "paxos/Node",
                         "isWatermarkDue = true;",
                         "",
-                        "MembershipProposerTest#theEndOfTheOldVotersIsStoredAtOnce"));
-    }
-
-    /** Returns bugs in the identity of members and in the requests of the application. */
-    static List<Mutant> runtime() {
-        return List.of(
+                        "MembershipProposerTest#theEndOfTheOldVotersIsStoredAtOnce"),
                 mutant(
-                        "witness-with-a-state-machine",
-                        "A replica that the group uses as a witness was started as one.",
-                        "MemberKind",
-                        "members.isWitness(self) == hasState()",
-                        "members.isWitness(self) && members.voters().isEmpty()",
-                        "ReplicaWitnessTest#aReplicaThatWasStartedAsAnotherKindOfMemberHalts"),
-                mutant(
-                        "message-for-the-lost-storage-reaches-the-new-one",
-                        "A message that the engine made for one storage is not sent to another.",
-                        "runtime/FrameSender",
-                        "former == stored.peers().addressOf(send.to())",
-                        "former != Envelope.ANY_STORAGE",
-                        "ReplicaLostDiskTest#aMessageForTheLostStorageDoesNotReachTheNewOne"),
-                mutant(
-                        "storage-changes-unnoticed-when-a-leader-steps-down",
-                        "A message that a leader made for the counted storage is not sent to another after it steps down.",
-                        "ReadyExecutor",
-                        "Progress before = current.progress();",
-                        "Progress before = current.progress(); if (polled.progress().role() != Role.LEADER) log.stored().peers().setLeader(false);",
-                        "ReplicaLostDiskTest#aHeartbeatOfALeaderThatStepsDownDoesNotReachAReplacedStorage"),
-                mutant(
-                        "storage-changes-unnoticed-when-a-candidate-wins",
-                        "An answer to a storage that does not count is not sent to the counted one after an election.",
-                        "ReadyExecutor",
-                        "Progress before = current.progress();",
-                        "Progress before = current.progress(); if (polled.progress().role() == Role.LEADER) log.stored().peers().setLeader(true);",
-                        "ReplicaLostDiskTest#anAnswerOfANewLeaderToAReplacedStorageIsNotSentToTheCountedOne"),
-                mutant(
-                        "member-with-its-storage-replaced",
-                        "A member that has not lost its storage is not removed to replace it.",
-                        "runtime/MembershipRequests",
-                        "stored.peers().counts(peer, invitations.answerOf(peer).orElseThrow())",
-                        "invitations.answerOf(peer).isEmpty()",
-                        "ReplicaLostDiskTest#aStorageIsReplacedOnlyIfTheMemberRunsWithANewOne"),
-                mutant(
-                        "members-left-out-of-the-snapshot",
-                        "A snapshot contains the members at its index.",
-                        "StateCapture",
-                        "Membership group = members();",
-                        "Membership group = events.founders();",
-                        "ReplicaMembershipTest#theMembersSurviveARestartOfAllReplicas"),
-                mutant(
-                        "members-of-a-restored-snapshot-forgotten",
-                        "The snapshot after a restored one contains its members.",
-                        "StateCapture",
-                        "members = Optional.of(snapshot.meta().membership());",
-                        "",
-                        "ReplicaMembershipTest#aNewMemberFetchesASnapshot"),
-                mutant(
-                        "refusal-of-the-engine-ignored",
-                        "A change that the engine refuses is not submitted.",
-                        "runtime/MembershipRequests",
-                        "version.get().library()));",
-                        "version.get().library()).filter(String::isEmpty));",
-                        "EngineRefusalTest#theChangeIsRefusedAtOnceWithTheReasonOfTheEngine"),
-                mutant(
-                        "silent-member-added",
-                        "A process becomes a member only after it has reported its storage.",
-                        "runtime/MembershipRequests",
-                        "&& awaited(request, progress).isEmpty()) {",
-                        ") {",
-                        "ReplicaMembershipTest#aChangeIsRefusedIfTheNewMemberDoesNotAnswer"),
-                mutant(
-                        "change-without-a-running-majority",
-                        "A change begins only if a majority of the requested voters answers.",
-                        "runtime/MembershipRequests",
-                        "requested.voters().size() - missing.size() >= needed ? Set.of() : missing;",
-                        "Set.of();",
-                        "ReplicaMembershipFaultTest#aChangeThatLeavesNoRunningMajorityIsRefusedUnlessItIsForced"),
-                mutant(
-                        "begun-change-reported-as-refused",
-                        "A change that is reported as refused never happens.",
-                        "runtime/MembershipRequests",
-                        "new ConsensusException.OutcomeUnknown(\"another change has replaced this one\")",
-                        "new ConsensusException.ChangeRefused(\"another change has replaced this one\")",
-                        "ReplicaMembershipFaultTest#aChangeInProgressIsReplacedByTheOldMembers"),
-                mutant(
-                        "invalid-address-logged",
-                        "A change with an invalid address is refused.",
-                        "runtime/MembershipRequests",
-                        "request.withdrawAddresses = offerAddresses(request, progress.membership());",
-                        "",
-                        "ReplicaMembershipFaultTest#anInvalidAddressIsRefusedAndStopsNoReplica"),
-                mutant(
-                        "survivor-keeps-its-storage-id",
-                        "Former members of a lost group ignore the replica that continues it.",
-                        "runtime/StoredState",
-                        "storageId = continuation.getStorageId();",
-                        "",
-                        "SurvivingReplicaTest#formerMembersThatReturnDoNotMixWithTheNewGroup"),
-                mutant(
-                        "continued-group-is-the-old-one",
-                        "A former member with its old storage cannot be added to the continued group.",
-                        "runtime/StoredState",
-                        "config -> config.toBuilder().addContinuations(continuation).build()",
-                        "config -> config",
-                        "SurvivingReplicaTest#aFormerMemberWithItsOldStorageCannotBeAdded"),
-                mutant(
-                        "living-group-continued",
-                        "A group that can elect a leader is not continued with one replica.",
-                        "runtime/SurvivingReplica",
-                        "stored.memberships().stream().anyMatch(members -> canElect(members, alive))",
+                        "late-founder-of-paxos-votes-unnamed",
+                        "An acceptor votes only once it knows that the members name it.",
+                        "paxos/Acceptor",
+                        "!node.configurations().isIn()",
                         "false",
-                        "SurvivingReplicaTest#aGroupThatCanElectALeaderIsNotContinuedAlone"),
-                mutant(
-                        "listener-taken-for-lost",
-                        "A group is not continued with one replica while anything answers at the address of a member.",
-                        "runtime/SurvivingReplica",
-                        "answering.addAll(probed.keySet());",
-                        "",
-                        "SurvivingReplicaTest#aListenerThatIsNoReplicaPreventsTheRecovery"),
-                mutant(
-                        "damaged-survivor-continued",
-                        "A group is not continued with a replica whose data is damaged.",
-                        "runtime/SurvivingReplica",
-                        "new StoredGroup(node.resources().storage(), group).verify();",
-                        "",
-                        "SurvivingReplicaTest#aReplicaWithDamageThatOnlyAFullReadFindsIsRefused"));
+                        "CountedStorageTest#aLateFounderOfPaxosAcceptsNoCommandBeforeItKnowsThatItCounts"));
     }
 }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.mutation;
 
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,15 +12,16 @@ import java.util.stream.Collectors;
  *
  * @param name a short unique name, with hyphens between the words
  * @param rule the guarantee that the bug breaks
- * @param file the path of the source file below the source root, such as {@code io/consenso/raft/Voter.java}.
- *     The file may also lie in a package below that directory
- * @param original the text to replace, which must occur exactly once; white space matches any white space
+ * @param file the module and the name of the source file, without its package: {@code consensus-raft/Voter.java}
+ * @param original the text to replace, which must occur exactly once; white space between tokens is ignored
  * @param replacement the new text
  * @param scenario the test that must find the bug, as {@code Class#method}, if random runs rarely find it or if it only
  *     affects progress. The test must have no parameters. Of JUnit's callbacks, only those after each test are called
  */
 public record Mutant(
         String name, String rule, String file, String original, String replacement, Optional<String> scenario) {
+    private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
+
     /** Throws {@link IllegalArgumentException} if a text is empty or the replacement changes nothing. */
     public Mutant {
         if (name.isBlank() || original.isBlank() || original.equals(replacement)) {
@@ -32,6 +32,14 @@ public record Mutant(
     /** Creates a mutant that random runs find. */
     public Mutant(String name, String rule, String file, String original, String replacement) {
         this(name, rule, file, original, replacement, Optional.empty());
+    }
+
+    String module() {
+        return file.substring(0, file.lastIndexOf('/'));
+    }
+
+    String fileName() {
+        return file.substring(file.lastIndexOf('/') + 1);
     }
 
     /** Returns a copy with this directed scenario. */
@@ -57,8 +65,9 @@ public record Mutant(
     }
 
     private Pattern pattern() {
-        return Pattern.compile(Arrays.stream(original.strip().split("\\s+"))
-                .map(Pattern::quote)
-                .collect(Collectors.joining("\\s+")));
+        return Pattern.compile(TOKEN.matcher(original)
+                .results()
+                .map(token -> Pattern.quote(token.group()))
+                .collect(Collectors.joining("\\s*")));
     }
 }

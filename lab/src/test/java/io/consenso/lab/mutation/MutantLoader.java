@@ -8,11 +8,8 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -24,16 +21,18 @@ import java.util.stream.Stream;
  * <p>Needs a JDK. Safe for use by several threads.
  */
 public final class MutantLoader {
-    private final List<Path> sourceRoots;
+    private final Path repository;
+    private final String sourceRoot;
     private final Compilation compilation = new Compilation();
 
-    private MutantLoader(List<Path> sourceRoots) {
-        this.sourceRoots = sourceRoots;
+    /** Creates a loader for the main sources of the modules beside the lab. */
+    public MutantLoader() {
+        this(Path.of(".."), "src/main/java");
     }
 
-    /** Returns a loader for sources in these directories, such as {@code src/main/java}. */
-    public static MutantLoader of(Path... sourceRoots) {
-        return new MutantLoader(List.of(sourceRoots));
+    MutantLoader(Path repository, String sourceRoot) {
+        this.repository = repository;
+        this.sourceRoot = sourceRoot;
     }
 
     /**
@@ -43,20 +42,7 @@ public final class MutantLoader {
      * @throws UncheckedIOException if the source cannot be read
      */
     public ClassLoader load(Mutant mutant) {
-        return new MutantClassLoader(
-                compilation.compile(mutant.name(), find(mutant.file()).className(), mutatedSource(mutant)));
-    }
-
-    /** As {@link #load(Mutant)}, but with all these bugs at once. */
-    public ClassLoader load(List<Mutant> mutants) {
-        Map<String, String> sources = new TreeMap<>();
-        for (Mutant mutant : mutants) {
-            Source source = find(mutant.file());
-            sources.put(source.className(), mutant.applyTo(sources.getOrDefault(source.className(), source.text())));
-        }
-        Map<String, byte[]> classes = new TreeMap<>();
-        sources.forEach((className, text) -> classes.putAll(compilation.compile(className, className, text)));
-        return new MutantClassLoader(classes);
+        return new MutantClassLoader(compilation.compile(mutant.name(), className(mutant), mutatedSource(mutant)));
     }
 
     /**
@@ -65,7 +51,7 @@ public final class MutantLoader {
      * @throws UncheckedIOException if the source cannot be read
      */
     public String mutatedSource(Mutant mutant) {
-        return mutant.applyTo(find(mutant.file()).text());
+        return mutant.applyTo(find(mutant).text());
     }
 
     /** Returns a class loader without a bug, for comparison. */
@@ -73,23 +59,25 @@ public final class MutantLoader {
         return new MutantClassLoader(Map.of());
     }
 
-    private Source find(String file) {
-        for (Path root : sourceRoots) {
-            Path named = root.resolve(file);
-            if (Files.isDirectory(named.getParent())) {
-                try (Stream<Path> below = Files.walk(named.getParent())) {
-                    Optional<Path> found = below.filter(path -> path.endsWith(named.getFileName()))
-                            .min(Comparator.comparingInt(Path::getNameCount));
-                    if (found.isPresent()) {
-                        String name = root.relativize(found.get()).toString().replace(File.separatorChar, '.');
-                        return new Source(name.replaceFirst("\\.java$", ""), Files.readString(found.get()));
-                    }
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+    /** Returns the qualified name of the class that this mutant changes. */
+    String className(Mutant mutant) {
+        return find(mutant).className();
+    }
+
+    private Source find(Mutant mutant) {
+        Path root = repository.resolve(mutant.module()).resolve(sourceRoot);
+        try (Stream<Path> sources = Files.walk(root)) {
+            List<Path> found =
+                    sources.filter(path -> path.endsWith(mutant.fileName())).toList();
+            if (found.size() != 1) {
+                throw new IllegalStateException(
+                        "mutant " + mutant.name() + " needs exactly one " + mutant.file() + ", but found " + found);
             }
+            String name = root.relativize(found.get(0)).toString().replace(File.separatorChar, '.');
+            return new Source(name.replaceFirst("\\.java$", ""), Files.readString(found.get(0)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        throw new IllegalStateException("no " + file + " below " + sourceRoots);
     }
 
     private record Source(String className, String text) {}

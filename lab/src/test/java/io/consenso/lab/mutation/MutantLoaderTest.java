@@ -5,16 +5,18 @@ package io.consenso.lab.mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class MutantLoaderTest {
-    private final MutantLoader loader = MutantLoader.of(Path.of("no", "such", "directory"), Path.of("src/test/java"));
+    private final MutantLoader loader = new MutantLoader(Path.of(".."), "src/test/java");
 
     private static Mutant mutant(String original, String replacement) {
-        return new Mutant(
-                "adds-wrongly", "Sums are right.", "io/consenso/lab/mutation/Adder.java", original, replacement);
+        return new Mutant("adds-wrongly", "Sums are right.", "lab/Adder.java", original, replacement);
     }
 
     @Test
@@ -68,8 +70,29 @@ final class MutantLoaderTest {
 
     @Test
     void aMutantOfAFileThatIsNotThereIsRefused() {
-        Mutant lost = new Mutant("lost", "None.", "io/consenso/Nothing.java", "a", "b");
+        Mutant lost = new Mutant("lost", "None.", "lab/Nothing.java", "a", "b");
         assertThatThrownBy(() -> loader.load(lost)).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aMutantSurvivesAReformatting() {
+        assertThat(mutant("sum.add(a, b)", "0").applyTo("return sum\n  .add(\n  a,b);"))
+                .isEqualTo("return 0;");
+    }
+
+    @Test
+    void aFileIsFoundInAnyPackageUnlessItsNameIsAmbiguous(@TempDir Path repository) throws IOException {
+        MutantLoader moved = new MutantLoader(repository, "src");
+        Mutant mutant = mutant("a", "b");
+        Files.writeString(
+                Files.createDirectories(repository.resolve("lab/src/one")).resolve("Adder.java"), "a");
+        assertThat(moved.className(mutant)).isEqualTo("one.Adder");
+
+        Files.writeString(
+                Files.createDirectories(repository.resolve("lab/src/two")).resolve("Adder.java"), "a");
+        assertThatThrownBy(() -> moved.mutatedSource(mutant))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("needs exactly one lab/Adder.java");
     }
 
     @Test

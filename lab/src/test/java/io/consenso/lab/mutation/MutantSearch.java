@@ -55,14 +55,11 @@ public final class MutantSearch {
 
     /**
      * @param engine the tested engine; must have a constructor without arguments
+     * @param trial runs whole replicas with a seed
      * @param loader the loader for the mutated sources
      * @param isRandomAlone whether to use random runs also for mutants with a directed scenario. A scenario is in the
      *     package of the engine's class or in the module {@code tests/runtime}
      */
-    public MutantSearch(Class<? extends TestedEngine<?>> engine, MutantLoader loader, boolean isRandomAlone) {
-        this(engine, TrialProbe.class, loader, isRandomAlone);
-    }
-
     MutantSearch(
             Class<? extends TestedEngine<?>> engine,
             Class<? extends SeedProbe> trial,
@@ -104,11 +101,10 @@ public final class MutantSearch {
             String finding = scenario(classes, mutant.scenario().get());
             return new Outcome(mutant, mutant.scenario(), "scenario", finding, 0, since(start));
         }
-        boolean isOfRuntime =
-                Stream.of("/runtime/", "/autopilot/", "/partitions/").anyMatch(mutant.file()::contains);
+        boolean isOfEngine = Stream.of(".raft.", ".paxos.", ".engine.").anyMatch(loader.className(mutant)::contains);
         for (int spent = 1; spent <= budget; spent++) {
             long seed = firstSeed + spent - 1;
-            String finding = isOfRuntime ? "" : bareEngines(classes, seed);
+            String finding = isOfEngine ? bareEngines(classes, seed) : "";
             if (!finding.isEmpty()) {
                 return new Outcome(mutant, Optional.empty(), "bare engines", finding, spent, since(start));
             }

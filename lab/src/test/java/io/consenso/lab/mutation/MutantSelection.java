@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.mutation;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -11,7 +10,7 @@ import java.util.Properties;
  * Selects the mutants that a run tests.
  *
  * @param names a regular expression for their names, from {@code consenso.mutants.only}
- * @param files the names of their source files, from the paths in {@code consenso.mutants.files}; empty for all files
+ * @param files the paths or bare names of their source files, from {@code consenso.mutants.files}; empty for all files
  */
 public record MutantSelection(String names, Optional<List<String>> files) {
     /** The selection of the system properties. */
@@ -22,18 +21,19 @@ public record MutantSelection(String names, Optional<List<String>> files) {
                 properties.getProperty("consenso.mutants.only", ".*"),
                 Optional.ofNullable(properties.getProperty("consenso.mutants.files"))
                         .map(paths -> List.of(paths.split(",", -1)).stream()
-                                .map(MutantSelection::fileName)
+                                .map(String::strip)
                                 .toList()));
     }
 
     /** Returns whether the run tests this mutant. */
     public boolean includes(Mutant mutant) {
         return mutant.name().matches(names)
-                && files.map(chosen -> chosen.contains(fileName(mutant.file()))).orElse(true);
+                && files.map(chosen -> chosen.stream().anyMatch(path -> isSourceOf(mutant, path)))
+                        .orElse(true);
     }
 
-    // A mutant may name a directory above that of its file.
-    private static String fileName(String path) {
-        return Path.of(path.strip()).getFileName().toString();
+    private static boolean isSourceOf(Mutant mutant, String path) {
+        return path.equals(mutant.fileName())
+                || (path.contains(mutant.module() + "/") && path.endsWith("/" + mutant.fileName()));
     }
 }

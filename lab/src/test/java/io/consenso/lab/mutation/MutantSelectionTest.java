@@ -16,10 +16,10 @@ final class MutantSelectionTest {
     }
 
     @Test
-    void aPathSelectsTheMutantsOfItsFileAlsoInAPackageBelow() {
+    void aPathSelectsTheMutantsOfItsFileInAnyPackageOfTheModule() {
         assertThat(selected(Map.of("consenso.mutants.files", "README.md,m/src/main/java/io/x/internal/Voter.java")))
                 .containsExactly("vote-twice", "vote-not-kept");
-        assertThat(selected(Map.of("consenso.mutants.files", "io/x/NoVoter.java")))
+        assertThat(selected(Map.of("consenso.mutants.files", "m/NoVoter.java,other/Voter.java")))
                 .isEmpty();
     }
 
@@ -33,9 +33,9 @@ final class MutantSelectionTest {
         Properties properties = new Properties();
         properties.putAll(given);
         return Stream.of(
-                        new Mutant("vote-twice", "rule", "io/x/Voter.java", "a", "b"),
-                        new Mutant("vote-not-kept", "rule", "io/x/Voter.java", "c", "d"),
-                        new Mutant("early-commit", "rule", "io/x/Leader.java", "e", "f"))
+                        new Mutant("vote-twice", "rule", "m/Voter.java", "a", "b"),
+                        new Mutant("vote-not-kept", "rule", "m/Voter.java", "c", "d"),
+                        new Mutant("early-commit", "rule", "m/Leader.java", "e", "f"))
                 .filter(MutantSelection.of(properties)::includes)
                 .map(Mutant::name);
     }

@@ -7,15 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.consenso.testkit.engine.TestedEngine;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the tests of an engine. For each safety rule, a bug is planted that breaks it. Each bug must be found within a
+ * Tests the tests. For each safety rule, a bug is planted that breaks it. Each bug must be found within a
  * budget of seeds or by its directed scenario. Subclasses choose the bugs and the engine.
  *
  * <p>System properties:
@@ -61,10 +59,6 @@ abstract class MutantTest {
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
     private static final boolean RANDOM_ALONE = Boolean.getBoolean("consenso.mutants.random");
     private static final int SEEDS_UNCHANGED = 8;
-    private static final Path[] SOURCES = Stream.of(
-                    "consensus-api", "consensus-partitions", "consensus-raft", "consensus-paxos")
-            .map(module -> Path.of("..", module, "src", "main", "java"))
-            .toArray(Path[]::new);
 
     private final Class<? extends TestedEngine<?>> engine;
     private final List<Mutant> mutants;
@@ -86,7 +80,7 @@ abstract class MutantTest {
     }
 
     private MutantSearch search() {
-        return new MutantSearch(engine, trial, MutantLoader.of(SOURCES), RANDOM_ALONE);
+        return new MutantSearch(engine, trial, new MutantLoader(), RANDOM_ALONE);
     }
 
     @Tag("long")
@@ -125,7 +119,7 @@ abstract class MutantTest {
 
     @Test
     void everyMutantAppliesToTheSourceAndItsScenarioExists() {
-        MutantLoader loader = MutantLoader.of(SOURCES);
+        MutantLoader loader = new MutantLoader();
         MutantSearch search = search();
         assertThat(mutants)
                 .allSatisfy(mutant -> assertThatCode(() -> {
@@ -139,7 +133,7 @@ abstract class MutantTest {
     @Tag("long")
     @Test
     void everyMutantFitsTheCode() {
-        MutantLoader loader = MutantLoader.of(SOURCES);
+        MutantLoader loader = new MutantLoader();
         assertThat(mutants)
                 .allSatisfy(mutant -> assertThatCode(() -> loader.load(mutant)).doesNotThrowAnyException());
     }

@@ -21,9 +21,9 @@ final class PaxosMutants {
                         restarts(),
                         snapshots(),
                         reads(),
-                        progress(),
                         transfers(),
                         MembershipMutants.paxos(),
+                        RepairMutants.paxos(),
                         LeaseMutants.ofPaxos(),
                         LeaseMutants.of("paxos/HandOver", "p19_aLeaseLastsFromTheTimeWhenTheHeartbeatWasSent"))
                 .flatMap(List::stream)
@@ -31,7 +31,7 @@ final class PaxosMutants {
     }
 
     private static Mutant mutant(String name, String rule, String type, String original, String replacement) {
-        return new Mutant(name, rule, "io/consenso/paxos/" + type + ".java", original, replacement);
+        return new Mutant(name, rule, "consensus-paxos/" + type + ".java", original, replacement);
     }
 
     private static Mutant mutant(
@@ -77,7 +77,14 @@ final class PaxosMutants {
                         "Quorums",
                         "sizes.election() + sizes.write() > voters",
                         "sizes.election() + sizes.write() >= voters",
-                        "FlexibleQuorumTest#quorumsWithoutACommonVoterAreRefusedAtTheStart"));
+                        "FlexibleQuorumTest#quorumsWithoutACommonVoterAreRefusedAtTheStart"),
+                mutant(
+                        "other-quorums-accepted",
+                        "All members use the same sizes of quorums.",
+                        "Paxos",
+                        "Quorums.of(membership, options).sizes()",
+                        "\"\"",
+                        "QuorumFormationTest#aReplicaDoesNotStartWithOtherQuorumsThanItsGroupHas"));
     }
 
     private static List<Mutant> promises() {
@@ -207,13 +214,6 @@ final class PaxosMutants {
                         "nextSlot = Math.max(nextSlot, promises.chosen() + 1);",
                         "",
                         "PhaseOneScenarioTest#p16_aLatePromiseRaisesTheFirstSlotOfALeader"),
-                mutant(
-                        "gap-left-open",
-                        "A slot without votes below a slot with votes is filled with a no-op.",
-                        "Leading",
-                        "propose(slot, Entry.Kind.NOOP, Bytes.EMPTY);",
-                        "",
-                        "PhaseOneScenarioTest#p08_aNewLeaderFillsGapsBetweenVotesWithNoOps"),
                 mutant(
                         "beyond-alpha",
                         "A leader proposes at most alpha slots beyond the chosen ones.",
@@ -393,7 +393,14 @@ final class PaxosMutants {
                         "PaxosEngine",
                         "proposer.beforeSnapshotInstall();",
                         "",
-                        "PaxosRareScenarioTest#aLeaderStepsDownAfterASnapshotOfALowerBallot"));
+                        "PaxosRareScenarioTest#aLeaderStepsDownAfterASnapshotOfALowerBallot"),
+                mutant(
+                        "leader-check-left-out",
+                        "A leader that does not hear from a quorum steps down.",
+                        "Leading",
+                        "return sinceLastTickNanos > timeout || !peers.isQuorumHeard(timeout);",
+                        "return false;",
+                        "PartitionScenarioTest#p23_aLeaderThatReceivesNothingStepsDown"));
     }
 
     private static List<Mutant> durability() {
@@ -660,199 +667,13 @@ final class PaxosMutants {
                         "PaxosRareScenarioTest#anAnswerFromBeforeARestartGrantsNoQuorumRead"));
     }
 
-    private static List<Mutant> progress() {
-        return List.of(
-                mutant(
-                        "poll-granted-in-spite-of-a-leader",
-                        "A replica that has contact with a leader declines polls.",
-                        "Proposer",
-                        "!phase.hasLiveLeaderOtherThan(from)",
-                        "true",
-                        "PartitionScenarioTest#p23_aReplicaThatReturnsFromAPartitionDoesNotDeposeTheLeader"),
-                mutant(
-                        "refused-polls-counted",
-                        "Only granted polls count.",
-                        "Polling",
-                        "if (reply.granted()) {",
-                        "if (reply.attempt() == attempt) {",
-                        "PartitionScenarioTest#p23_aReplicaThatReturnsFromAPartitionDoesNotDeposeTheLeader"),
-                mutant(
-                        "leader-check-left-out",
-                        "A leader that does not hear from a quorum steps down.",
-                        "Leading",
-                        "return sinceLastTickNanos > timeout || !peers.isQuorumHeard(timeout);",
-                        "return false;",
-                        "PartitionScenarioTest#p23_aLeaderThatReceivesNothingStepsDown"),
-                mutant(
-                        "refusals-ignored",
-                        "A leader that receives a `Nack` with a higher ballot stops proposing under its own.",
-                        "Proposer",
-                        "if (phase.ballot() == Ballot.ZERO || phase.ballot() != nack.ballot()) {",
-                        "if (phase.ballot() != nack.ballot() || node.now() > Long.MIN_VALUE) {",
-                        "PhaseOneScenarioTest#p36_aLeaderProposesUnderAHigherBallotOnlyAfterANewPhaseOne"),
-                mutant(
-                        "refusals-of-another-ballot-counted",
-                        "A `Nack` counts only for its own ballot.",
-                        "Proposer",
-                        "if (phase.ballot() == Ballot.ZERO || phase.ballot() != nack.ballot()) {",
-                        "if (phase.ballot() == Ballot.ZERO) {",
-                        "PhaseTwoScenarioTest#p25_aRefusalOfAnEarlierBallotDoesNotDeposeTheLeader"),
-                mutant(
-                        "duel-without-end",
-                        "A leader that receives a `Nack` twice in a row steps down.",
-                        "Proposer",
-                        "&& node.now() >= raiseAt",
-                        "",
-                        "PhaseTwoScenarioTest#p22_aLeaderThatIsRefusedTwiceStepsDown"),
-                mutant(
-                        "duel-without-back-off",
-                        "A replica that repeatedly loses duels waits longer each time.",
-                        "Proposer",
-                        "return node.delays().retryNanos() << (duelsLost - 1);",
-                        "return node.delays().retryNanos();",
-                        "PhaseTwoScenarioTest#p22_aCandidateWaitsLongerAfterEachRefusal"),
-                mutant(
-                        "round-seen-forgotten",
-                        "After a `Nack`, the next ballot is higher than the one in the `Nack`.",
-                        "Node",
-                        "1 + Math.max(Ballot.round(promised()), roundSeen)",
-                        "1 + Ballot.round(promised())",
-                        "PartitionScenarioTest#p24_aReplicaWithAMuchHigherBallotRejoinsTheGroup"),
-                mutant(
-                        "hole-never-asked-for",
-                        "A replica requests missing values.",
-                        "Learner",
-                        "window.lost(); } ask(); }",
-                        "window.lost(); } }"),
-                mutant(
-                        "same-peer-asked-for-ever",
-                        "If a peer does not answer, the replica asks another one.",
-                        "Learner",
-                        "knowing.get(turns % knowing.size())",
-                        "knowing.get(0)",
-                        "LearnerScenarioTest#p35_aReplicaAsksAnotherPeerWhenTheAskedOneDoesNotAnswer"),
-                mutant(
-                        "reads-delay-repetition",
-                        "Frequent reads do not delay the repetition of lost proposals.",
-                        "Leading",
-                        "void readByLease(long readId) {",
-                        "void readByLease(long readId) { heartbeatAt = node().now() + node().heartbeatNanos();",
-                        "PaxosEngineContractTest#aLostProposalIsRepeatedHoweverOftenReadsCome"),
-                mutant(
-                        "votes-delay-repetition",
-                        "Votes for some proposals do not delay the repetition of the lost ones.",
-                        "Retransmission",
-                        "peers.get(voter).repeatAfterNanos = repeatAfterNanos(open.get(slot));",
-                        "peers.get(voter).repeatAfterNanos = repeatAfterNanos(open.get(slot)); peers.get(voter).repeatedAt = node.now();",
-                        "PhaseTwoScenarioTest#aLostProposalIsRepeatedWhileVotesForLaterOnesArrive"),
-                mutant(
-                        "candidate-delays-others-for-ever",
-                        "A candidate that must catch up does not prevent the election of others.",
-                        "Preparing",
-                        "if (mayDelayOthers()) {",
-                        "if (node().now() > Long.MIN_VALUE) {",
-                        "PartitionScenarioTest#aCandidateThatFetchesASnapshotDoesNotKeepOthersFromLeading"),
-                mutant(
-                        "other-quorums-accepted",
-                        "All members use the same sizes of quorums.",
-                        "Paxos",
-                        "Quorums.of(membership, options).sizes()",
-                        "\"\"",
-                        "QuorumFormationTest#aReplicaDoesNotStartWithOtherQuorumsThanItsGroupHas"),
-                mutant(
-                        "stuck-leader-stays",
-                        "A leader that cannot learn a chosen value prepares a new ballot.",
-                        "Proposer",
-                        "} else if (leading.isStuck()) {",
-                        "} else if (leading.isStuck() && node.now() == Long.MIN_VALUE) {",
-                        "PaxosRareScenarioTest#aLeaderPreparesAgainWhenTheOnlyReplicaWithTheChosenEntriesCrashes"),
-                mutant(
-                        "snapshot-replaced-by-any-offer",
-                        "A lost reply does not replace the snapshot that is being fetched.",
-                        "Learner",
-                        "boolean isSource = fetch.isEmpty() || fetch.get().from().equals(from);",
-                        "boolean isSource = true;",
-                        "CatchUpScenarioTest#oneLostAnswerDoesNotReplaceTheSnapshotThatIsFetched"),
-                mutant(
-                        "offer-ends-catching-up",
-                        "While a replica fetches a snapshot, it asks other peers for the entries.",
-                        "Learner",
-                        "if (!isUrgent || turns < 0) { turns++; }",
-                        "if ((!isUrgent && fetch.isEmpty()) || turns < 0) { turns++; }",
-                        "CatchUpScenarioTest#aReplicaThatIsOfferedASnapshotStillFetchesEntriesFromAnotherPeer"),
-                mutant(
-                        "answers-beyond-what-the-disk-takes",
-                        "A replica requests more values only after it has stored the last ones.",
-                        "Learner",
-                        "return learnedBatch > node.durableBatch();",
-                        "return false;",
-                        "LearnerScenarioTest#aReplicaRequestsMoreOnlyAfterItHasStoredTheLastAnswer"),
-                mutant(
-                        "late-votes-never-settled",
-                        "A leader settles a vote that it learns of only after its election.",
-                        "Leading",
-                        "takeOverTo = Math.max(takeOverTo, reply.last());",
-                        "",
-                        "PhaseOneScenarioTest#p08_aLeaderFillsAGapThatAHeartbeatReplyReports"));
-    }
-
     private static List<Mutant> transfers() {
-        return List.of(
-                mutant(
-                        "successor-without-the-whole-log",
-                        "A successor has all proposals of the leader.",
-                        "Proposer",
-                        "if (node.mayLead() && node.chosen() >= request.watermark() && node.records().last() == request.last()) {",
-                        "if (node.mayLead()) {",
-                        "PaxosEngineContractTest#aLateRequestToTheSuccessorIsIgnored"),
-                mutant(
-                        "proposals-during-a-transfer",
-                        "A leader that hands over accepts no proposals.",
-                        "Leading",
-                        "return nextSlot > takeOverTo && successor().isEmpty()",
-                        "return nextSlot > takeOverTo",
-                        "PaxosEngineContractTest#theFirstOfTwoTransfersCountsAndProposalsAreRefused"),
-                mutant(
-                        "leader-competes-with-its-successor",
-                        "A leader that hands over does not raise its ballot.",
-                        "Proposer",
-                        "&& leading.successor().isEmpty()",
-                        "",
-                        "PartitionScenarioTest#p22_aLeaderDoesNotCompeteWithItsSuccessor"),
-                mutant(
-                        "transfer-without-end",
-                        "A leader goes on after an election timeout if its successor has not taken over.",
-                        "HandOver",
-                        "if (node.now() >= endsAt) { successor = Optional.empty(); }",
-                        "",
-                        "PaxosEngineContractTest#theLeaderGoesOnIfItsSuccessorFails"),
-                mutant(
-                        "lost-request-to-the-successor",
-                        "A leader repeats the request to its successor.",
-                        "HandOver",
-                        "isSuccessorTold = false; if (node.now() >= endsAt) {",
-                        "if (node.now() >= endsAt) {",
-                        "PaxosEngineContractTest#aLostRequestToTheSuccessorIsRepeated"),
-                mutant(
-                        "silent-successor",
-                        "A leader hands over only to a voter that answers.",
-                        "HandOver",
-                        "&& answers(voter)",
-                        "",
-                        "PaxosEngineContractTest#aVoterThatDoesNotAnswerIsNoSuccessor"),
-                mutant(
-                        "blocked-leader-hands-over-to-nobody",
-                        "A leader whose disk hangs hands over.",
-                        "Proposer",
-                        "leading.handOver().resign();",
-                        "",
-                        "PaxosEngineContractTest#aLeaderWhoseDiskHangsHandsOverWithoutItsOwnVote"),
-                mutant(
-                        "resigns-without-a-quorum",
-                        "A leader that stops hands over only if the others can elect a successor.",
-                        "HandOver",
-                        "if (canOthersElect()) {",
-                        "{",
-                        "PaxosEngineContractTest#aVoterThatDoesNotAnswerIsNoSuccessor"));
+        return List.of(mutant(
+                "successor-without-the-whole-log",
+                "A successor has all proposals of the leader.",
+                "Proposer",
+                "if (node.mayLead() && node.chosen() >= request.watermark() && node.records().last() == request.last()) {",
+                "if (node.mayLead()) {",
+                "PaxosEngineContractTest#aLateRequestToTheSuccessorIsIgnored"));
     }
 }

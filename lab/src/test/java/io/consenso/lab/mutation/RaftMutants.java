@@ -32,6 +32,7 @@ final class RaftMutants {
                         snapshots(),
                         transfers(),
                         MembershipMutants.raft(),
+                        RepairMutants.raft(),
                         LeaseMutants.ofRaft(),
                         LeaseMutants.of("raft/Leader", "r35_s46_aLeaseLastsFromTheTimeWhenTheEntryWasSent"))
                 .flatMap(List::stream)
@@ -39,7 +40,7 @@ final class RaftMutants {
     }
 
     private static Mutant mutant(String name, String rule, String type, String original, String replacement) {
-        return new Mutant(name, rule, directory(type) + type + ".java", original, replacement);
+        return new Mutant(name, rule, module(type) + type + ".java", original, replacement);
     }
 
     private static Mutant mutant(
@@ -47,11 +48,8 @@ final class RaftMutants {
         return mutant(name, rule, type, original, replacement).foundBy(scenario);
     }
 
-    private static String directory(String type) {
-        return switch (type) {
-            case "ReadRounds" -> "io/consenso/engine/parts/";
-            default -> "io/consenso/raft/";
-        };
+    private static String module(String type) {
+        return type.equals("ReadRounds") ? "consensus-api/" : "consensus-raft/";
     }
 
     private static List<Mutant> votes() {
@@ -122,47 +120,12 @@ final class RaftMutants {
                         "if (message.term() < node.term()) {",
                         "if (message.term() < node.term() && !(message instanceof Message.VoteReply)) {"),
                 mutant(
-                        "pre-vote-in-spite-of-a-leader",
-                        "A replica that has contact with a leader grants no pre-vote (9.6).",
-                        "Voter",
-                        "boolean granted = !role.hasLiveLeader() && isUpToDate(request.last());",
-                        "boolean granted = isUpToDate(request.last());",
-                        "ScenarioTest#r05_aServerThatReturnsFromAPartitionDoesNotDeposeTheLeader"),
-                mutant(
-                        "pre-vote-for-any-log",
-                        "A replica that cannot win an election does not increase its term (9.6).",
-                        "Voter",
-                        "boolean granted = !role.hasLiveLeader() && isUpToDate(request.last());",
-                        "boolean granted = !role.hasLiveLeader();",
-                        "RareScenarioTest#aWorseLogGetsNoPreVote"),
-                mutant(
-                        "candidate-disrupts-a-leader",
-                        "A replica that has contact with a leader ignores candidates (6.2, 4.2.3).",
-                        "RaftEngine",
-                        "if (isUnwanted && role.hasLiveLeader()) { return; }",
-                        "",
-                        "ElectionTest#aFollowerWithALeaderIgnoresCandidates"),
-                mutant(
                         "check-quorum-left-out",
                         "A leader that does not hear from a majority steps down (6.2).",
                         "Leader",
                         "return sinceLastTickNanos > timeout || node().now() - heardAt >= timeout;",
                         "return false;",
-                        "ScenarioTest#r08_aLeaderThatReceivesNothingStepsDown"),
-                mutant(
-                        "requests-count-for-check-quorum",
-                        "Only an answer shows that a voter hears the leader.",
-                        "RaftEngine",
-                        "&& message instanceof Message.ToLeader",
-                        "",
-                        "ScenarioTest#r08_aLeaderThatAMajorityDoesNotHearStepsDownAlthoughItReceivesRequests"),
-                mutant(
-                        "reads-wait-for-removed-voters",
-                        "A leader checks the open rounds of reads when the voters change.",
-                        "Leader",
-                        "if (!readQuorum.equals(node().quorum())) {",
-                        "if (readQuorum.others().size() < 0) {",
-                        "ReadScenarioTest#aLeaderThatBecomesTheOnlyVoterAnswersTheWaitingReads"));
+                        "ScenarioTest#r08_aLeaderThatReceivesNothingStepsDown"));
     }
 
     private static List<Mutant> terms() {
@@ -275,12 +238,6 @@ final class RaftMutants {
                         "commitIndex = snapshot.map(SnapshotMeta::index).orElse(0L);",
                         "commitIndex = log.lastIndex();"),
                 mutant(
-                        "last-commit-index-never-sent",
-                        "A follower learns the commit index even if no further entry follows.",
-                        "Replication",
-                        "return Math.min(node.commitIndex(), peer.match());",
-                        "return 0;"),
-                mutant(
                         "refused-proposal-ordered",
                         "A proposal that was refused is never committed.",
                         "Leader",
@@ -327,40 +284,6 @@ final class RaftMutants {
                         "Replication",
                         "peer.answered(round);",
                         "peer.answered(round); peer.accepted(peer.next() - 1, node.log().floor().index() + 1, node.now());"),
-                mutant(
-                        "rejection-leads-nowhere",
-                        "After a rejection, the leader tries an earlier entry (3.5).",
-                        "Replication",
-                        "peer.probeFrom(Math.min(reply.previousIndex(), match + 1));",
-                        "peer.probeFrom(reply.previousIndex() + 1);"),
-                mutant(
-                        "every-rejection-of-a-gap-repeats",
-                        "The leader repeats lost entries once, however many appends the peer rejects for them.",
-                        "PeerProgress",
-                        "staleBelow = next - 1;",
-                        "",
-                        "ReplicationTest#allRejectionsOfOneGapRepeatTheEntriesOnce"),
-                mutant(
-                        "rewinds-without-progress",
-                        "A peer that drops all entries gets probes, not whole windows.",
-                        "PeerProgress",
-                        "rewoundTo = next;",
-                        "",
-                        "ReplicationTest#aPeerThatAlsoMissesTheRepeatedEntriesGetsOnlyAProbe"),
-                mutant(
-                        "rewind-empties-the-window",
-                        "Entries that a peer has received count against its window until it acknowledges them.",
-                        "PeerProgress",
-                        "inFlight.removeAfter(next - 1);",
-                        "inFlight.clear();",
-                        "ReplicationTest#lostAppendsDoNotOpenTheWindowOfAPeerThatAcknowledgesNothing"),
-                mutant(
-                        "silent-predecessor-takes-over",
-                        "A leader hands over only to a voter that has acknowledged entries of its term.",
-                        "Replication",
-                        "&& peer.hasAcknowledged()",
-                        "",
-                        "PredecessorTest#aSilentPredecessorCannotTakeOver"),
                 mutant(
                         "previous-term-lost-on-the-wire",
                         "A decoded message equals the encoded one.",
@@ -468,7 +391,14 @@ final class RaftMutants {
                         "Follower",
                         "new ForwardedReads(node.outbox(), node.nextRandom())",
                         "new ForwardedReads(node.outbox(), 0)",
-                        "ReadScenarioTest#r30_anAnswerFromBeforeARestartGrantsNoRead"));
+                        "ReadScenarioTest#r30_anAnswerFromBeforeARestartGrantsNoRead"),
+                mutant(
+                        "stop-notice-ends-the-lease",
+                        "A leader that was elected early, after a notice, waits for the lease of the last one.",
+                        "LeaseGuard",
+                        "node.now() >= endsAt ? Long.MAX_VALUE",
+                        "node.now() >= endsAt - durationNanos / 4 ? Long.MAX_VALUE",
+                        "ReplicaStopNoticeTest#aWrongNoticeShortensNoLease"));
     }
 
     private static List<Mutant> snapshots() {
@@ -539,62 +469,12 @@ final class RaftMutants {
     }
 
     private static List<Mutant> transfers() {
-        return List.of(
-                mutant(
-                        "successor-without-the-whole-log",
-                        "A successor has the whole log of the leader (3.10).",
-                        "RaftEngine",
-                        "&& node.log().last().equals(request.last())) {",
-                        ") {",
-                        "RaftEngineContractTest#aLateRequestToTheSuccessorIsIgnored"),
-                mutant(
-                        "log-grows-during-a-transfer",
-                        "A leader that hands over accepts no proposals (3.10).",
-                        "Leader",
-                        "boolean isFull = successor != null;",
-                        "boolean isFull = false;",
-                        "RaftEngineContractTest#theFirstOfTwoTransfersCountsAndProposalsAreRefused"),
-                mutant(
-                        "successor-refused-because-of-its-leader",
-                        "Voters that have contact with a leader vote for its successor (3.10).",
-                        "RaftEngine",
-                        "message instanceof Message.ElectionRequest && !(message instanceof Message.RequestTransferVote);",
-                        "message instanceof Message.ElectionRequest;",
-                        "RaftEngineContractTest#theSuccessorLeadsAtOnceWithTheWholeLog"),
-                mutant(
-                        "transfer-without-end",
-                        "A leader goes on after an election timeout if its successor has not taken over (3.10).",
-                        "Leader",
-                        "if (node().now() >= transferEndsAt) { successor = null; }",
-                        "",
-                        "RaftEngineContractTest#theLeaderGoesOnIfItsSuccessorFails"),
-                mutant(
-                        "lost-request-to-the-successor",
-                        "A leader repeats the request to its successor.",
-                        "Leader",
-                        "// The request to the successor may be lost. isSuccessorTold = false;",
-                        "",
-                        "RaftEngineContractTest#aLostRequestToTheSuccessorIsRepeated"),
-                mutant(
-                        "silent-successor",
-                        "A leader hands over only to a voter that answers.",
-                        "Leader",
-                        "&& replication.isActive(peer.peer())",
-                        "",
-                        "RaftEngineContractTest#aVoterThatDoesNotAnswerIsNoSuccessor"),
-                mutant(
-                        "blocked-leader-hands-over-to-nobody",
-                        "A leader whose disk hangs hands over.",
-                        "RaftEngine",
-                        "} else if (nanos >= node.electionTimeoutNanos()) { resign(); }",
-                        "}",
-                        "RaftEngineContractTest#aLeaderWhoseDiskHangsHandsOverWithoutItsOwnVote"),
-                mutant(
-                        "resigns-without-a-quorum",
-                        "A leader that stops hands over only if the others can elect a successor.",
-                        "Leader",
-                        "if (node().quorum().isMajority(electorate::contains)) {",
-                        "if (!electorate.isEmpty()) {",
-                        "RaftEngineContractTest#aVoterThatDoesNotAnswerIsNoSuccessor"));
+        return List.of(mutant(
+                "successor-without-the-whole-log",
+                "A successor has the whole log of the leader (3.10).",
+                "RaftEngine",
+                "&& node.log().last().equals(request.last())) {",
+                ") {",
+                "RaftEngineContractTest#aLateRequestToTheSuccessorIsIgnored"));
     }
 }

@@ -4,54 +4,13 @@ package io.consenso.lab.mutation;
 
 import java.util.List;
 
-/** Bugs in the repair of damaged data, in the runtime and in both engines. */
+/** Bugs of both engines that lose or change entries during the repair of damaged data. */
 final class RepairMutants {
     private RepairMutants() {}
 
-    static List<Mutant> all() {
+    /** Returns the bugs in Raft, and in the rules that all engines share. */
+    static List<Mutant> raft() {
         return List.of(
-                mutant(
-                        "damaged-replica-starts-its-engine",
-                        "No engine runs while the replica lacks its state.",
-                        "CurrentEngine",
-                        "Optional<StoredDamage.Peers> peers = damage.atStart(restored);",
-                        "Optional<StoredDamage.Peers> peers = Optional.empty();",
-                        "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
-                mutant(
-                        "damaged-replica-answers-queries",
-                        "A replica without its state answers no query.",
-                        "runtime/ApplyLane",
-                        "return !isPaused && !installation.isWaiting() &&",
-                        "return !installation.isWaiting() &&",
-                        "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
-                mutant(
-                        "snapshot-ends-at-the-damage",
-                        "The snapshot of a repair contains the first intact entry.",
-                        "runtime/StoredDamage",
-                        "Math.min(last + 1, log.lastIndex())",
-                        "last",
-                        "ReplicaRepairTest#aSnapshotThatEndsAtTheDamagedEntryIsNotEnough"),
-                mutant(
-                        "witness-supplies-a-snapshot",
-                        "A witness offers no snapshot to a damaged peer.",
-                        "runtime/SnapshotSupplier",
-                        "!setup.kind().hasState() ||",
-                        "",
-                        "ReplicaRepairTest#aWitnessGivesNoSnapshotToAFullMember"),
-                mutant(
-                        "idle-group-never-covers-the-damage",
-                        "A leader extends its log to the entry that a damaged peer needs.",
-                        "runtime/SnapshotSupplier",
-                        "return missing;",
-                        "return 0;",
-                        "ReplicaRepairTest#aDamagedEntryThatIsNotCommittedWaitsUntilTheOthersHaveReplacedIt"),
-                mutant(
-                        "damaged-entry-halts-the-sender",
-                        "A replica that cannot read an applied entry replaces it.",
-                        "runtime/ReplicaLoop",
-                        "isProcessing || !current.tryRepair()",
-                        "lane != null",
-                        "ReplicaRepairTest#aPeerThatNeedsADamagedEntryGetsASnapshot"),
                 mutant(
                         "repair-drops-acknowledged-entries",
                         "A repair keeps the entries that follow its snapshot.",
@@ -73,20 +32,6 @@ final class RepairMutants {
                         "!node.log().contains(position)",
                         "position.index() > node.log().lastIndex()",
                         "ReplicaRepairTest#aMemberDoesNotCommitItsOwnEntryAtAnIndexThatADamagedPeerKnowsToBeCommitted"),
-                mutant(
-                        "repair-drops-votes",
-                        "A repair keeps the votes above its snapshot.",
-                        "paxos/Recovery",
-                        "OptionalLong.empty(), List.of(), Optional.of(snapshot)",
-                        "OptionalLong.of(snapshot.index() + 1), List.of(), Optional.of(snapshot)",
-                        "ReplicaRepairTest#laterVotesStayInMultiPaxos"),
-                mutant(
-                        "other-vote-chosen-for-a-peer",
-                        "A peer's chosen slot counts only for a record of the same ballot.",
-                        "paxos/PaxosEngine",
-                        "node.records().ballotAt(position.index()) == position.epoch()",
-                        "position.index() <= node.records().last()",
-                        "ReplicaRepairTest#noOtherVoteIsChosenInMultiPaxos"),
                 mutant(
                         "lost-entry-replaced-by-any",
                         "A peer's entry replaces an inner one only if the next entries agree.",
@@ -137,6 +82,38 @@ final class RepairMutants {
                         "",
                         "LostEntryTest#theNewestEntryOfTheOtherVotersIsCopied"),
                 mutant(
+                        "entry-given-up-without-all-voters",
+                        "An entry is given up only when all voters with data have reported.",
+                        "api/LostEntry",
+                        "found.size() == voters.size()",
+                        "true",
+                        "LostEntryTest#anEntryStaysUntilEveryVoterHasReported"),
+                mutant(
+                        "other-storage-gives-up-an-entry",
+                        "Only the report of a voter's own storage counts.",
+                        "api/LostEntry",
+                        " && isOfMember(report, members)",
+                        "",
+                        "LostEntryTest#theReportOfAnotherStorageGivesUpNoEntry"));
+    }
+
+    static List<Mutant> paxos() {
+        return List.of(
+                mutant(
+                        "repair-drops-votes",
+                        "A repair keeps the votes above its snapshot.",
+                        "paxos/Recovery",
+                        "OptionalLong.empty(), List.of(), Optional.of(snapshot)",
+                        "OptionalLong.of(snapshot.index() + 1), List.of(), Optional.of(snapshot)",
+                        "ReplicaRepairTest#laterVotesStayInMultiPaxos"),
+                mutant(
+                        "other-vote-chosen-for-a-peer",
+                        "A peer's chosen slot counts only for a record of the same ballot.",
+                        "paxos/PaxosEngine",
+                        "node.records().ballotAt(position.index()) == position.epoch()",
+                        "position.index() <= node.records().last()",
+                        "ReplicaRepairTest#noOtherVoteIsChosenInMultiPaxos"),
+                mutant(
                         "lost-vote-replaced-by-lower-one",
                         "One peer's vote replaces a lost one only if its ballot is not lower.",
                         "paxos/VoteReplacement",
@@ -170,32 +147,11 @@ final class RepairMutants {
                         "paxos/VoteReplacement",
                         " && isNeeded(configurations.at(lost.index()))",
                         "",
-                        "LostEntryTest#paxosWaitsForAVoterThatLeavesIfTheNewOnesAreThree"),
-                mutant(
-                        "entry-given-up-without-all-voters",
-                        "An entry is given up only when all voters with data have reported.",
-                        "engine/LostEntry",
-                        "found.size() == voters.size()",
-                        "true",
-                        "LostEntryTest#anEntryStaysUntilEveryVoterHasReported"),
-                mutant(
-                        "other-storage-gives-up-an-entry",
-                        "Only the report of a voter's own storage counts.",
-                        "engine/LostEntry",
-                        " && isOfMember(report, members)",
-                        "",
-                        "LostEntryTest#theReportOfAnotherStorageGivesUpNoEntry"),
-                mutant(
-                        "late-report-counts",
-                        "A report counts only for the question that it answers.",
-                        "runtime/EntrySearch",
-                        " && question.get().getId() == report.getId()",
-                        "",
-                        "RepairWithoutLeaderTest#aLateReportFromAnEarlierRepairIsIgnored"));
+                        "LostEntryTest#paxosWaitsForAVoterThatLeavesIfTheNewOnesAreThree"));
     }
 
     private static Mutant mutant(
             String name, String rule, String type, String original, String replacement, String scenario) {
-        return new Mutant(name, rule, "io/consenso/" + type + ".java", original, replacement).foundBy(scenario);
+        return new Mutant(name, rule, "consensus-" + type + ".java", original, replacement).foundBy(scenario);
     }
 }

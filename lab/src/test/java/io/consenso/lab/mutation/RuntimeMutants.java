@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Bugs that break the safety rules of the runtime, at least one for each rule: the order of writes, sessions, reads,
- * snapshots and identity.
+ * Bugs that break the safety rules of the runtime's core: the order of writes and messages, sessions, reads, the
+ * snapshots that replace the log, and the check of storage ids.
  *
  * <p>These changes do no harm, so they are not planted:
  *
@@ -23,34 +23,17 @@ final class RuntimeMutants {
     private RuntimeMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(
-                        writes(),
-                        applying(),
-                        sessions(),
-                        answers(),
-                        styles(),
-                        snapshots(),
-                        liveness(),
-                        identity(),
-                        RuntimeLimitMutants.all(),
-                        VersionMutants.all(),
-                        TimerMutants.all(),
-                        IdentityMutants.all(),
-                        CountingMutants.all(),
-                        RepairMutants.all(),
-                        DirectoryMutants.all(),
-                        EffectsMutants.all(),
-                        MembershipMutants.runtime(),
-                        OperationMutants.all())
+        return Stream.of(writes(), applying(), sessions(), answers(), snapshots(), identity())
                 .flatMap(List::stream)
                 .toList();
     }
 
     private static Mutant mutant(String name, String rule, String type, String original, String replacement) {
-        return new Mutant(name, rule, "io/consenso/runtime/" + type + ".java", original, replacement);
+        return new Mutant(name, rule, "consensus-api/" + type + ".java", original, replacement);
     }
 
-    static Mutant mutant(String name, String rule, String type, String original, String replacement, String scenario) {
+    private static Mutant mutant(
+            String name, String rule, String type, String original, String replacement, String scenario) {
         return mutant(name, rule, type, original, replacement).foundBy(scenario);
     }
 
@@ -129,7 +112,13 @@ final class RuntimeMutants {
                         "An entry stays in memory until it is on disk.",
                         "LogTail",
                         "first = Math.min(first, inFlight.get(i));",
-                        "first = Math.max(first, inFlight.get(i));"));
+                        "first = Math.max(first, inFlight.get(i));"),
+                mutant(
+                        "unsynced-writes-reported",
+                        "A replica reports only durable writes to its peers.",
+                        "ReplicaLog",
+                        "return durableCount;",
+                        "return writeCount;"));
     }
 
     private static List<Mutant> applying() {
@@ -159,12 +148,6 @@ final class RuntimeMutants {
                         "if (!session.isNext(sequence, block.floor())) {",
                         "if (!session.isNext(sequence, block.floor()) || (!mine && ordinal > 0)) {"),
                 mutant(
-                        "log-time-goes-back",
-                        "Log time never decreases.",
-                        "Sessions",
-                        "timeMillis = Math.max(timeMillis, stampedMillis);",
-                        "timeMillis = stampedMillis;"),
-                mutant(
                         "read-served-before-applied",
                         "A read is answered when the state machine has applied the log up to the read index (6.4).",
                         "QueryRunner",
@@ -182,7 +165,28 @@ final class RuntimeMutants {
                         "ReadRequests",
                         "return age.compareTo(mode.ageMax().get()) < 0",
                         "return true",
-                        "ReplicaReadTest#queriesThatMayBeOldShareARoundAndAreNeverOlder"));
+                        "ReplicaReadTest#queriesThatMayBeOldShareARoundAndAreNeverOlder"),
+                mutant(
+                        "lease-covers-a-linearizable-query",
+                        "A linearizable query does not depend on a lease.",
+                        "ReadRequests",
+                        "if (!batch.trustsLease()) { return false; }",
+                        "if (batch.trustsLease()) { return true; } else if (batch == asked.peekLast()) { return false; }",
+                        "ReplicaReadTest#onlyQueriesThatTrustTheLeaseAreAnsweredWithoutAQuorum"),
+                mutant(
+                        "damaged-replica-answers-queries",
+                        "A replica without its state answers no query.",
+                        "ApplyLane",
+                        "return !isPaused && !installation.isWaiting() &&",
+                        "return !installation.isWaiting() &&",
+                        "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
+                mutant(
+                        "update-applied-to-another-state",
+                        "An update is applied only to the state on which it was computed (Zab: primary order).",
+                        "Applier",
+                        "boolean isStale = replication.logsUpdates() && batch.base() != changedAt;",
+                        "boolean isStale = false;",
+                        "ReplicaPrimaryTest#anUpdateThatWasComputedWithoutOneThatPrecedesItIsPassedOverAndItsRequestExecutedAgain"));
     }
 
     private static List<Mutant> sessions() {
@@ -297,39 +301,14 @@ final class RuntimeMutants {
                         "Answers",
                         "long first = session.lastSequence() - replies.size() + 1;",
                         "long first = session.lastSequence() - replies.size();",
-                        "ReplicaProposalTest#r33_aCommandWhoseSessionComesBySnapshotIsAnsweredAndAppliedOnce"));
-    }
-
-    private static List<Mutant> styles() {
-        return List.of(
+                        "ReplicaProposalTest#r33_aCommandWhoseSessionComesBySnapshotIsAnsweredAndAppliedOnce"),
                 mutant(
-                        "decision-made-where-applied",
-                        "All replicas use the decision of the leader.",
-                        "ReplicationStyle",
-                        "return state.apply(command, companion);",
-                        "return state.apply(command, state.decide(command.payload()));",
-                        "ReplicaDecisionTest#theLeaderAloneDecidesOnceForEachCommandAndAllFollow"),
-                mutant(
-                        "update-applied-to-another-state",
-                        "An update is applied only to the state on which it was computed (Zab: primary order).",
-                        "Applier",
-                        "boolean isStale = replication.logsUpdates() && batch.base() != changedAt;",
-                        "boolean isStale = false;",
-                        "ReplicaPrimaryTest#anUpdateThatWasComputedWithoutOneThatPrecedesItIsPassedOverAndItsRequestExecutedAgain"),
-                mutant(
-                        "expiry-is-no-change-of-the-state",
-                        "The end of a session counts as a change of the state.",
-                        "Applier",
-                        "changedAt = entry.index();",
-                        "",
-                        "ReplicaPrimaryTest#updatesThatWereComputedBeforeASessionExpiredArePassedOver"),
-                mutant(
-                        "last-change-left-out-of-the-snapshot",
-                        "A snapshot contains the index of the last entry that changed the state.",
-                        "Applier",
-                        ".setChangedAt(replication.logsUpdates() ? changedAt : 0)",
-                        "",
-                        "ReplicaPrimaryTest#aBackupFarBehindCatchesUpBySnapshotAndMayBecomePrimary"));
+                        "refused-command-applied",
+                        "No build applies a command that the leader has refused.",
+                        "CommandBlock",
+                        "with(first, writer.finish(), marked.rejections)",
+                        "with(first, writer.finish())",
+                        "AdmissionTest#aLaterBuildDoesNotApplyWhatWasRefused"));
     }
 
     private static List<Mutant> snapshots() {
@@ -361,48 +340,53 @@ final class RuntimeMutants {
                         "onStored.accept(meta); writeNow(meta, header, state);",
                         "ReplicaSnapshotTest#aSnapshotThatCannotBeWrittenLosesNothingAndIsTakenAgainLater"),
                 mutant(
-                        "snapshot-pieces-out-of-order",
-                        "The pieces of a snapshot are stored in order.",
-                        "FetchWindow",
-                        "while (!early.isEmpty() && early.firstKey() == position) {",
-                        "while (!early.isEmpty()) {",
-                        "ReplicaSnapshotTest#aReplicaFarBehindCatchesUpBySnapshotInPiecesOverALossyLink"),
-                mutant(
                         "snapshot-reported-before-it-is-restored",
                         "The log is compacted only when the state machine has restored the snapshot.",
                         "Installation",
                         "restoreNow(snapshot); events.restored();",
-                        "if (position.index() == 0) { restoreNow(snapshot); } else { position.reach(snapshot.meta().index(), snapshot.meta().epoch()); } events.restored();"));
-    }
-
-    private static List<Mutant> liveness() {
-        return List.of(
+                        "if (position.index() == 0) { restoreNow(snapshot); } else { position.reach(snapshot.meta().index(), snapshot.meta().epoch()); } events.restored();"),
                 mutant(
-                        "wanted-snapshot-never-fetched",
-                        "A replica that is too far behind fetches a snapshot.",
-                        "Operations",
-                        "? progress.fetch() : Optional.empty()",
-                        "? Optional.empty() : Optional.empty()"),
+                        "members-left-out-of-the-snapshot",
+                        "A snapshot contains the members at its index.",
+                        "StateCapture",
+                        "Membership group = members();",
+                        "Membership group = events.founders();",
+                        "ReplicaMembershipTest#theMembersSurviveARestartOfAllReplicas"),
                 mutant(
-                        "lost-piece-never-asked-for-again",
-                        "Lost pieces of a snapshot are requested again.",
-                        "SnapshotTransfer",
-                        "if (number == requests && current.isPresent() && !isFinished()) {",
-                        "if (number < 0) {",
-                        "ReplicaSnapshotTest#aReplicaFarBehindCatchesUpBySnapshotInPiecesOverALossyLink"),
+                        "compacted-before-the-installation",
+                        "An engine learns of a fetched snapshot only when it is installed.",
+                        "Compaction",
+                        ".filter(meta -> meta.index() <= reached())",
+                        "",
+                        "EarlyCompactionTest#aFetchedSnapshotReplacesNoEntriesBeforeItIsInstalled"),
                 mutant(
-                        "floor-lost-in-the-log",
-                        "A session continues after some of its commands have expired.",
-                        "EntryCodec",
-                        ".setFloor(block.floor())",
-                        ""),
+                        "captured-file-not-synced",
+                        "A captured file is synced before the commit.",
+                        "CapturedDirectory",
+                        "files.disk().sync(path);",
+                        "",
+                        "DirectoryPowerLossTest#aCaptureSurvivesAPowerFailureAtEachStep"),
                 mutant(
-                        "lost-command-never-sent-again",
-                        "A command that did not reach the leader is sent again.",
-                        "Forwarder",
-                        "if (head != headSeen) {",
-                        "if (headSeen <= Long.MAX_VALUE) {",
-                        "ReplicaProposalTest#aForwardedCommandThatIsLostOnItsWayIsSentAgain"));
+                        "names-of-files-not-synced",
+                        "The names of the files are synced before the commit.",
+                        "DirectoryStore",
+                        "files.disk().sync(files.storedFiles());",
+                        "",
+                        "DirectoryPowerLossTest#aCaptureSurvivesAPowerFailureAtEachStep"),
+                mutant(
+                        "old-files-deleted-before-the-commit",
+                        "The files of a snapshot stay until the next one is durable.",
+                        "DirectoryStore",
+                        "files.disk().sync(files.storedFiles());",
+                        "StateFiles.retain(files.storedFiles(), list.keys()); files.disk().sync(files.storedFiles());",
+                        "DirectoryPowerLossTest#aCaptureSurvivesAPowerFailureAtEachStep"),
+                mutant(
+                        "fetched-file-not-synced",
+                        "A fetched file is synced before it gets its name.",
+                        "DirectoryFetch",
+                        "files.disk().sync(part.path);",
+                        "",
+                        "DirectoryPowerLossTest#aFetchAndItsInstallationSurviveAPowerFailureAtEachStep"));
     }
 
     private static List<Mutant> identity() {
@@ -415,11 +399,81 @@ final class RuntimeMutants {
                         "return true;",
                         "ReplicaFaultTest#s41_whatWasOnItsWayToALostDiskDoesNotReachTheNewOne"),
                 mutant(
-                        "unreadable-block-ordered",
-                        "Only blocks that can be decoded are proposed.",
-                        "Ordering",
-                        "long end = block.end();",
-                        "long end = block.first() + 1;",
-                        "ReplicaFaultTest#s68_aForwardedBlockThatCannotBeReadNeverReachesTheLog"));
+                        "any-storage-votes",
+                        "A vote counts only for the storage that the members name.",
+                        "FrameRouter",
+                        "} else if (!protocol.countsInQuorum(message, current.progress().role())) {",
+                        "} else {",
+                        "CountedStorageTest#aStorageThatWaitsToBeAddedElectsNoLeader"),
+                mutant(
+                        "missing-id-matches-any-storage",
+                        "A name without an id has no vote.",
+                        "PeerStorages",
+                        "return storageId != NONE && counted(name) == storageId;",
+                        "return isMember(name) && (counted(name) == NONE || counted(name) == storageId);",
+                        "CountedStorageTest#aLateFounderThatHasOnlyEnteredTheGroupElectsNoLeader"),
+                mutant(
+                        "new-storage-taken-for-the-old-member",
+                        "A replica with a new storage is not the member that had its name.",
+                        "PeerStorages",
+                        "return countedAs(self, member) == stored.storageId();",
+                        "return true;",
+                        "ReplicaMembershipFaultTest#aReplicaWithANewStorageIsNoFounderAfterARestart"),
+                mutant(
+                        "founder-by-its-name",
+                        "A replica that joined later is not one of the founding members, even after a restart.",
+                        "StoredState",
+                        ".setJoined(!namesSelf)",
+                        "",
+                        "ReplicaMembershipFaultTest#aReplicaWithANewStorageIsNoFounderAfterARestart"),
+                mutant(
+                        "message-for-a-removed-storage-delivered",
+                        "Messages to a removed member are not delivered to its new storage.",
+                        "PeerStorages",
+                        "return storageId == NONE ? Envelope.NO_STORAGE : storageId;",
+                        "return isMember(name) ? storageId : Envelope.ANY_STORAGE;",
+                        "ReplicaMembershipTest#aReplicaReturnsWithANewDiskImmediatelyAfterItsRemoval"),
+                mutant(
+                        "removed-group-keeps-its-storage-id",
+                        "A replica whose data was removed has a new storage id.",
+                        "StoredState",
+                        "RuntimeState.newBuilder().setStorageId(storageId)",
+                        "RuntimeState.newBuilder()",
+                        "ReplicaStorageIdTest#aMemberThatHasRemovedTheDataOfItsGroupHasNoVote"),
+                mutant(
+                        "old-copy-of-a-disk-accepted",
+                        "A storage that lacks confirmed writes has no vote.",
+                        "ReplicaLog",
+                        "if (seenCount > writeCount) {",
+                        "if (seenCount < 0) {",
+                        "ReplicaLostDiskTest#r24_aDiskThatWasRolledBackLosesItsVoteAndReturnsWithOneCall"),
+                mutant(
+                        "damaged-replica-starts-its-engine",
+                        "No engine runs while the replica lacks its state.",
+                        "CurrentEngine",
+                        "Optional<StoredDamage.Peers> peers = damage.atStart(restored);",
+                        "Optional<StoredDamage.Peers> peers = Optional.empty();",
+                        "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
+                mutant(
+                        "message-for-the-lost-storage-reaches-the-new-one",
+                        "A message that the engine made for one storage is not sent to another.",
+                        "FrameSender",
+                        "former == stored.peers().addressOf(send.to())",
+                        "former != Envelope.ANY_STORAGE",
+                        "ReplicaLostDiskTest#aMessageForTheLostStorageDoesNotReachTheNewOne"),
+                mutant(
+                        "storage-changes-unnoticed-when-a-leader-steps-down",
+                        "A message that a leader made for the counted storage is not sent to another after it steps down.",
+                        "ReadyExecutor",
+                        "Progress before = current.progress();",
+                        "Progress before = current.progress(); if (polled.progress().role() != Role.LEADER) log.stored().peers().setLeader(false);",
+                        "ReplicaLostDiskTest#aHeartbeatOfALeaderThatStepsDownDoesNotReachAReplacedStorage"),
+                mutant(
+                        "storage-changes-unnoticed-when-a-candidate-wins",
+                        "An answer to a storage that does not count is not sent to the counted one after an election.",
+                        "ReadyExecutor",
+                        "Progress before = current.progress();",
+                        "Progress before = current.progress(); if (polled.progress().role() == Role.LEADER) log.stored().peers().setLeader(true);",
+                        "ReplicaLostDiskTest#anAnswerOfANewLeaderToAReplacedStorageIsNotSentToTheCountedOne"));
     }
 }

@@ -8,7 +8,6 @@ import io.consenso.paxos.TestedPaxos;
 import io.consenso.raft.TestedRaft;
 import io.consenso.testkit.TrialContract;
 import io.consenso.testkit.engine.TestedEngine;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -21,11 +20,11 @@ class ShortPathTest {
     private static final Mutant SKIPS_NOTHING = new Mutant(
             "skips-nothing",
             "none",
-            "io/consenso/runtime/ShortPath.java",
+            "consensus-api/ShortPath.java",
             "leaveUnless(areDutiesIdle); isSteady = areDutiesIdle;",
             "leave();");
 
-    private final MutantLoader loader = MutantLoader.of(Path.of("..", "consensus-api", "src", "main", "java"));
+    private final MutantLoader loader = new MutantLoader();
 
     /** Returns the hash of the trace of a seed. Even seeds run Raft. */
     static final class Hash implements Function<String, String> {

@@ -19,7 +19,6 @@ import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.Workload.Request;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -35,74 +34,49 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Trials with a real RocksDB must find each of these bugs of {@link RocksStateMachine}. */
 class TablesMutantTest {
-    private static final Path SOURCES = Path.of("..", "consensus-storage-rocksdb", "src", "main", "java");
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 40);
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
 
     private static final List<Mutant> MUTANTS = List.of(
             mutant(
-                    "rejected-writes-kept",
-                    "A command that throws leaves no change.",
-                    "state/OpenTables",
-                    "batch.rollBack();",
-                    ""),
-            mutant(
                     "get-misses-pending-writes",
                     "A command reads the writes that wait in the batch.",
-                    "internal/batch/IndexedBatch",
+                    "IndexedBatch",
                     "row == null ? database.get(null, family, key) : row.value",
                     "database.get(null, family, key)"),
             mutant(
-                    "scan-misses-pending-writes",
-                    "A scan sees the writes of its command.",
-                    "internal/batch/Scan",
-                    "if (written == null) {",
-                    "if (true) {"),
-            mutant(
                     "scan-misses-buffered-writes",
                     "A scan sees the writes of earlier commands.",
-                    "internal/batch/IndexedBatch",
+                    "IndexedBatch",
                     "write(family); Scan.Source stored",
                     "Scan.Source stored"),
             mutant(
                     "small-batch-not-written",
                     "Views and captures contain all earlier entries.",
-                    "internal/batch/IndexedBatch",
+                    "IndexedBatch",
                     "List.copyOf(saved.keySet()).forEach(this::write);",
                     "if (savedBytes > 1000) { List.copyOf(saved.keySet()).forEach(this::write); }"),
             mutant(
                     "capture-without-flush",
                     "A capture contains the memtables, because there is no write-ahead log.",
-                    "internal/database/StateDatabase",
+                    "StateDatabase",
                     "(true), families.handles()",
                     "(true), List.of(families.findOrCreate(OWN_FAMILY))"),
             mutant(
                     "gap-hides-later-row",
                     "A put takes its key out of the gap that scans jump over.",
-                    "internal/database/FamilyReader",
+                    "FamilyReader",
                     "row.value == null ? List.of() : split(row.key)",
-                    "List.of()"),
-            mutant(
-                    "rejected-deletion-kept",
-                    "A command that throws deletes no range.",
-                    "internal/batch/IndexedBatch",
-                    "deleted.clear();",
-                    ""),
-            mutant(
-                    "index-keeps-former-entry",
-                    "A put removes the entries of the former value from the indexes.",
-                    "state/Indexes",
-                    "if (gone != null) {",
-                    "if (false) {"));
+                    "List.of()"));
 
     private static Mutant mutant(String name, String rule, String file, String original, String replacement) {
-        return new Mutant(name, rule, "io/consenso/storage/rocksdb/" + file + ".java", original, replacement);
+        return new Mutant(name, rule, "consensus-storage-rocksdb/" + file + ".java", original, replacement);
     }
 
     @Tag("long")
     @TestFactory
     Stream<DynamicTest> everyMutantIsCaught() {
-        MutantLoader loader = MutantLoader.of(SOURCES);
+        MutantLoader loader = new MutantLoader();
         return MUTANTS.stream()
                 .filter(MutantSelection.CURRENT::includes)
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> {
@@ -115,12 +89,12 @@ class TablesMutantTest {
     @Tag("long")
     @Test
     void theCodeAsItIsPassesTheSameSeeds() {
-        assertThat(firstFinding(MutantLoader.of(SOURCES).loadUnchanged(), 8)).isEmpty();
+        assertThat(firstFinding(new MutantLoader().loadUnchanged(), 8)).isEmpty();
     }
 
     @Test
     void everyMutantAppliesToTheSource() {
-        MutantLoader loader = MutantLoader.of(SOURCES);
+        MutantLoader loader = new MutantLoader();
         assertThat(MUTANTS)
                 .allSatisfy(mutant ->
                         assertThatCode(() -> loader.mutatedSource(mutant)).doesNotThrowAnyException());

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.consenso.autopilot.WantedMembers;
 import org.junit.jupiter.api.Test;
 
-/** Holds the scenario of a planted bug. {@code MemberListTest} has the other cases. */
+/** Checks that the autopilot refuses a shortened list. {@code MemberListTest} has the other cases. */
 class WantedListTest {
     @Test
     void aFoldedCommentLeavesNoFounderAlone() {

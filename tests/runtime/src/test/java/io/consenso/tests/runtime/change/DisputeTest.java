@@ -136,11 +136,6 @@ class DisputeTest extends BuildsTest {
         }
     }
 
-    /** For a planted bug, whose scenario runs without JUnit. */
-    void aWrongSnapshotKeepsItsVerdict() {
-        aVerdictOutlivesRestartsUntilTheStateIsRight(true);
-    }
-
     @Test
     void aCopyThatNoCheckHasConfirmedIsNoSecondOpinionOnTheState() {
         options.trailingEntries(0);

@@ -126,11 +126,6 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         }
     }
 
-    /** For a planted bug, whose scenario runs without JUnit. */
-    void aCrashKeepsTheReplyOfASoleMember() {
-        aBuildThatDiffersOnlyInTheLastAcknowledgedCommandAlwaysStops(1, false);
-    }
-
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "3, false", "3, true"})
     void withoutTheOptionTheOtherOutcomeCanHoldButNeverSilently(int size, boolean isRemote) {

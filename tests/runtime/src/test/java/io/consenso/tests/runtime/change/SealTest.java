@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.tests.runtime.change.Account.Build;
-import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,17 +40,6 @@ class SealTest extends BuildsTest {
                                         + " computes the rejection 'unknown command'; start the build that .*"));
         restart(cluster.peers(), Build.FIRST, 1);
         assertAllServe(101);
-    }
-
-    /** For a planted bug, whose scenario runs without JUnit. */
-    void aSoleMemberStops() {
-        aBuildWithAnotherOutcomeStopsBeforeItServesAndTheFormerOneBringsAllBack(1, 1);
-    }
-
-    /** For a planted bug, whose scenario runs without JUnit. */
-    void aSoleMemberStopsInMultiPaxos() {
-        protocol = Protocol.PAXOS;
-        aSoleMemberStops();
     }
 
     @ParameterizedTest
