@@ -1,21 +1,21 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.compatibility;
+package io.consenso.tests.compatibility;
 
-import static io.consenso.lab.compatibility.ParcelValues.send;
+import static io.consenso.tests.compatibility.ParcelValues.send;
 
 import io.consenso.GroupCalls;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.examples.DirectoryTree;
-import io.consenso.lab.compatibility.Parcels.Build;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
+import io.consenso.tests.compatibility.Parcels.Build;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;

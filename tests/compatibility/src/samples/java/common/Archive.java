@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.compatibility;
+package io.consenso.tests.compatibility;
 
 import io.consenso.PeerId;
 import io.consenso.examples.Protocol;

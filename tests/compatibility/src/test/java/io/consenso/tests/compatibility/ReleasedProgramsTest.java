@@ -1,0 +1,215 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.compatibility;
+
+import static io.consenso.tests.compatibility.ReleasedApiTest.PROMISE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.examples.LocalCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compiles and runs Java code of the README and the guides of a release. The files in {@code blocks} are that code,
+ * unchanged. The Java files are frames around it: a line {@code // block NAME} stands for a block.
+ */
+@Tag("process")
+class ReleasedProgramsTest {
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theProgramsOfTheFirstReleaseCompileAndRun() throws IOException, InterruptedException {
+        assertPrints("0.1", """
+                raft [counts 1, counts 2, counts 3]
+                paxos [counts 1, counts 2, counts 3]
+                the counter passed its trial
+                added: 1, read: 1
+                added: 2, read: 2
+                held: true, appended: true
+                held: true, appended: true
+                an old token is accepted: false
+                holds file
+                held after giving up: false
+                the bank passed its trial
+                the careless bank is found: true
+                the bank keeps the contract: true
+                [yours, taken by ada]
+                door codes: 2
+                [soup for ada]
+                generals: 4 decide [attack]
+                vector: 4 decide [[of p1, of p2, of p3, of p4]]
+                consensus: 4 decide [of p1]
+                """);
+    }
+
+    @Test
+    void theProgramsWithTheAutopilotStatesOnDiskAndSpringCompileAndRun() throws IOException, InterruptedException {
+        assertPrints("0.3", """
+                the counter passed its trial
+                tools: 1
+                fruit/fig, tuned: [tools/saw 1], empty shelves: 0
+                fruit/fig, switched: [tools/saw 1], empty shelves: 0
+                tools: 2
+                fruit/fig, tuned: [tools/saw 2], empty shelves: 0
+                fruit/fig, switched: [tools/saw 2], empty shelves: 0
+                tickets: 498, refused: true
+                seconds: 7
+                the seat is reserved, then sold
+                voters: [a, b, d], d reads 1
+                witnesses: [c]
+                a alone reads 5
+                the autopilot has added a, which reads 3
+                the report runs once
+                ready: true, spare: 0, voters: 1.0, clients: 0.0
+                with members, left: 990
+                has a token: true
+                gets the job: true
+                with autopilot.members, left: 980
+                has a token: true
+                gets the job: false
+                """);
+    }
+
+    @Test
+    void theProgramsWithPartitionsMigrationsAndCodecsCompileAndRun() throws IOException, InterruptedException {
+        assertPrints("0.4", """
+                the counter passed its trial
+                the tickets passed their trial
+                the driver has 498 left
+                tickets: 498, then 498
+                refused: SOLD_OUT, commands: 4
+                a remote client follows new histories
+                494
+                JSON: {"count":2}, the same with Jackson 3: true, seconds: 7
+                job: JobId[value=6]
+                tools: 42
+                readings: [3, 2], then [3]
+                mail: m1, next: 1, duplicate: DUPLICATE_KEY, left: 0
+                the outbox sends reserved, then sold
+                the lease fires: expire ada
+                partitions: 4, left: 496, partitions with orders: 1, metrics: true
+                the queue passed its checks
+                urgent is taken first
+                in the heap, returned: 1
+                with a state machine, left: 990
+                with partitions, tally: 5 in 4
+                """);
+    }
+
+    private void assertPrints(String release, String expected) throws IOException, InterruptedException {
+        compile(release, writeSources(programs(release)));
+
+        // Each trial also prints a summary, which contains times.
+        assertThat(run(release).replaceAll("from seed .*\\R", ""))
+                .as("%s The output of the programs of %s", PROMISE, release)
+                .isEqualToNormalizingNewlines(expected);
+    }
+
+    private static Path programs(String release) {
+        return Releases.directory(release).resolve("programs");
+    }
+
+    private List<String> writeSources(Path programs) throws IOException {
+        List<Path> unused = new ArrayList<>(files(programs, ".txt"));
+        List<String> sources = new ArrayList<>();
+        for (Path frame : files(programs, ".java")) {
+            StringBuilder text = new StringBuilder();
+            for (String line : Files.readAllLines(frame)) {
+                if (line.strip().startsWith("// block ")) {
+                    Path block = programs.resolve("blocks/" + line.strip().substring("// block ".length()) + ".txt");
+                    unused.remove(block);
+                    text.append(completed(Files.readString(block)));
+                } else {
+                    text.append(line).append('\n');
+                }
+            }
+            Path source = directory.resolve(programs.relativize(frame));
+            Files.createDirectories(source.getParent());
+            sources.add(Files.writeString(source, text).toString());
+        }
+        assertThat(unused).as("blocks without a frame").isEmpty();
+        return sources;
+    }
+
+    /** Makes addresses and paths local, fits partitions to one node, and fills the gap that Getting started leaves. */
+    private static String completed(String block) {
+        List<Integer> ports = LocalCluster.freePorts(3);
+        return block.replace(", 7001)", ", " + ports.get(0) + ")")
+                .replace(", 7002)", ", " + ports.get(1) + ")")
+                .replace(", 7003)", ", " + ports.get(2) + ")")
+                .replace("\"10.0.0.4\", 7000", "\"127.0.0.1\", PORT")
+                .replace("\"10.0.0.4:7000\"", "\"127.0.0.1:\" + PORT")
+                .replace("\"one:7000\", \"two:7000\"", "\"127.0.0.1:\" + PORT")
+                .replace("\"one:7000\"", "\"127.0.0.1:\" + PORT")
+                .replace(".partitions(64)", ".partitions(4).copies(1).options(PATIENT)")
+                .replace("/etc/counter/members", "members")
+                .replace("peers = ...;", "peers = PEERS;");
+    }
+
+    private void compile(String release, List<String> sources) {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH));
+        arguments.addAll(sources);
+        ByteArrayOutputStream messages = new ByteArrayOutputStream();
+        int status =
+                ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new));
+        assertThat(status)
+                .withFailMessage(
+                        "%s Programs of %s do not compile:%n%s",
+                        PROMISE, release, messages.toString(StandardCharsets.UTF_8))
+                .isZero();
+    }
+
+    /** Runs the programs in a process whose working directory is temporary, and returns what they print. */
+    private String run(String release) throws IOException, InterruptedException {
+        Path out = directory.resolve("out");
+        Path errors = directory.resolve("errors");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Dconsenso.seed=1",
+                        "-Djava.io.tmpdir=" + directory,
+                        "-Dlogback.configurationFile="
+                                + programs(release).resolve("logback.xml").toAbsolutePath(),
+                        "-cp",
+                        directory + File.pathSeparator + CLASS_PATH,
+                        "Programs")
+                .directory(directory.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(errors.toFile())
+                .start();
+        try {
+            boolean hasSucceeded = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;
+            assertThat(hasSucceeded)
+                    .withFailMessage(
+                            "%s A program of %s fails or hangs:%n%s%s",
+                            PROMISE, release, Files.readString(out), Files.readString(errors))
+                    .isTrue();
+            return Files.readString(out);
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private static List<Path> files(Path programs, String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(programs)) {
+            return all.filter(file -> file.toString().endsWith(suffix)).toList();
+        }
+    }
+}
