@@ -44,6 +44,7 @@
     <module>tests/runtime</module>
     <!-- The command line needs none of these three, so it is built beside them. -->
     <module>consensus-coordination</module>
+    <module>tests/coordination</module>
     <module>integrations/kubernetes</module>
     <module>integrations/micrometer</module>
     <module>cli</module>

@@ -32,6 +32,11 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
+      <artifactId>consensus-coordination-tests</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
       <artifactId>consensus-testkit</artifactId>
     </dependency>
     <dependency>

@@ -3,6 +3,7 @@
 package io.consenso.lab.simulate;
 
 import io.consenso.examples.Protocol;
+import io.consenso.tests.coordination.trial.RecipeTrial;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ final class RecipeCampaign {
             }
             Protocol protocol = protocols.get((int) (run % protocols.size()));
             try {
-                RecipeTrial.run(protocol, seed);
+                RecipeTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed);
                 passed();
             } catch (RuntimeException | AssertionError e) {
                 failed("lab/simulate --recipes --engine=" + protocol.word() + " --seed=" + seed, e);

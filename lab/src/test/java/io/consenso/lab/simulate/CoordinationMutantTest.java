@@ -9,6 +9,7 @@ import io.consenso.examples.Protocol;
 import io.consenso.lab.mutation.Mutant;
 import io.consenso.lab.mutation.MutantLoader;
 import io.consenso.lab.mutation.MutantSelection;
+import io.consenso.tests.coordination.trial.RecipeTrial;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -71,7 +72,8 @@ class CoordinationMutantTest {
         public String apply(String seed) {
             long number = Long.parseLong(seed);
             try {
-                RecipeTrial.run(number % 2 == 0 ? Protocol.RAFT : Protocol.PAXOS, number);
+                Protocol protocol = number % 2 == 0 ? Protocol.RAFT : Protocol.PAXOS;
+                RecipeTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), number);
                 return "";
             } catch (RuntimeException | AssertionError e) {
                 return String.valueOf(e.getMessage())
