@@ -60,6 +60,7 @@
     <module>examples/jobs</module>
     <module>examples/etcd-server</module>
     <module>tests/manual</module>
+    <module>tests/processes</module>
     <module>lab</module>
     <module>tests/compatibility</module>
   </modules>

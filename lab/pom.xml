@@ -12,7 +12,7 @@
   <artifactId>consensus-lab</artifactId>
 
   <name>Consenso :: Lab</name>
-  <description>Simulations, planted bugs, tests with real processes, and measurements; not published</description>
+  <description>Simulations, planted bugs and measurements; not published</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -28,7 +28,8 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
-      <artifactId>consensus-jackson2</artifactId>
+      <artifactId>consensus-process-tests</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
@@ -65,10 +66,6 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jacoco</groupId>

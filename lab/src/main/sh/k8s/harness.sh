@@ -58,7 +58,7 @@ start_load() {
   "$(type -P kubectl)" get pods -l "$members" --watch -o 'jsonpath={.metadata.name} {.status.podIP}{"\n"}' > "$work/pods.pipe" &
   follow_addresses < "$work/pods.pipe" &
   "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file="$work/hosts" \
-    -cp "$root/lab/target/running.jar" io.consenso.lab.availability.WriteLoad --example="$app" --at="${at%,}" \
+    -cp "$root/lab/target/running.jar" io.consenso.tests.processes.availability.WriteLoad --example="$app" --at="${at%,}" \
     --partitions="$partitions" --tls="$work/tls" < "$work/in.pipe" > "$work/out.pipe" 2> "$work/load.log" &
   load_pid=$!
   exec 5> "$work/in.pipe" 6< "$work/out.pipe"

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PackageSizeTest {
-    @Test
-    void noPackageHasMoreThanThirtyClasses() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
+    @ParameterizedTest
+    @ValueSource(strings = {".", "../tests/coordination", "../tests/processes"})
+    void noPackageHasMoreThanThirtyClasses(String module) throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of(module, "src", "main", "java"))) {
             Map<Path, Long> classes = files.filter(file -> file.toString().endsWith(".java"))
                     .filter(file -> !file.endsWith("package-info.java"))
                     .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));

@@ -5,7 +5,7 @@ package io.consenso.lab.benchmark;
 import io.consenso.examples.LocalProcess;
 import io.consenso.lab.measure.CpuTime;
 import io.consenso.lab.measure.MachineCounters;
-import io.consenso.lab.process.ProcessCluster;
+import io.consenso.tests.processes.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ package io.consenso.lab.benchmark;
 
 import io.consenso.examples.LocalProcess;
 import io.consenso.lab.measure.CpuTime;
-import io.consenso.lab.process.ProcessCluster;
+import io.consenso.tests.processes.cluster.ProcessCluster;
 import java.io.File;
 import java.io.IOException;
 import java.net.JarURLConnection;

@@ -32,7 +32,7 @@ class BuildsTest {
     void anotherBuildGetsEveryPackageThatTheBenchmarkUses(@TempDir Path directory) throws IOException {
         new Builds("old=old.jar", "").command("consenso-raft@old", SystemRun.class, List.of(), directory);
         Path classes = directory.resolve("classes");
-        Pattern used = Pattern.compile("io/consenso/lab/[a-z]+/");
+        Pattern used = Pattern.compile("io/consenso/(lab|tests/processes)/[a-z]+/");
         try (Stream<Path> files = Files.walk(classes)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 used.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))

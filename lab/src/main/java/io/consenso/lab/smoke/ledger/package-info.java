@@ -1,7 +1,0 @@
-// Copyright 2026 The Consenso Authors
-// SPDX-License-Identifier: Apache-2.0
-/** Nodes of the ledger, whose state is on disk, lose their power and their space. */
-@NullMarked
-package io.consenso.lab.smoke.ledger;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,114 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.processes.jobs;
+
+import static io.consenso.tests.processes.cluster.Checks.print;
+import static io.consenso.tests.processes.cluster.Checks.require;
+
+import com.sun.net.httpserver.HttpServer;
+import io.consenso.examples.Protocol;
+import io.consenso.tests.processes.cluster.BootProcess;
+import io.consenso.tests.processes.cluster.Scenario;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The job queue goes from version 1 to 2 under load, while nodes are killed and all lose their power. No acknowledged job
+ * may be lost or completed twice, and the outbox must deliver each completed one.
+ */
+public final class QueueScenario implements Scenario {
+    private static final String MIGRATION_BEGINS = "the migration to version 2 begins";
+    private static final int JOBS_BETWEEN_FAULTS = 150;
+
+    @Override
+    public String name() {
+        return "examples/jobs: kills and power losses during an upgrade";
+    }
+
+    @Override
+    public void run(Path launcher, Protocol protocol, Path data) throws Exception {
+        QueueAudit audit = new QueueAudit();
+        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext("/", exchange -> QueueLoad.receive(exchange, audit));
+        webhook.start();
+        try (var nodes = new QueueNodes(
+                        launcher, protocol, data, webhook.getAddress().getPort());
+                var load = new QueueLoad(nodes.processes(), audit)) {
+            Steps steps = new Steps(nodes, load, audit);
+            load.start();
+            steps.upgradeUnderFaults();
+            steps.finish();
+        } finally {
+            webhook.stop(0);
+        }
+        print("  %s", audit.summary());
+    }
+
+    private record Steps(QueueNodes nodes, QueueLoad load, QueueAudit audit) {
+        void upgradeUnderFaults() throws Exception {
+            startAndWork();
+            killAndUpgrade(nodes.leader());
+            startAndWork();
+            nodes.losePower();
+            startAndWork();
+            killAndUpgrade(nodes.oldNodes().get(0));
+            startAndWork();
+
+            require(!nodes.hasLogged(MIGRATION_BEGINS), "the migration has begun beside a node of version 1");
+            killAndUpgrade(nodes.oldNodes().get(0));
+            start();
+            nodes.await("the migration", Duration.ofMillis(10), () -> nodes.hasLogged(MIGRATION_BEGINS));
+            nodes.losePower();
+            load.useVersion2();
+            startAndWork();
+            nodes.leader().kill();
+            startAndWork();
+        }
+
+        private void killAndUpgrade(BootProcess node) throws InterruptedException {
+            node.kill();
+            nodes.upgrade(node);
+        }
+
+        private void start() throws IOException {
+            load.setSlow(true);
+            nodes.start();
+        }
+
+        private void startAndWork() throws Exception {
+            start();
+            nodes.awaitReady();
+            load.setSlow(false);
+            int wanted = audit.endedJobs() + JOBS_BETWEEN_FAULTS;
+            await("jobs to be completed", () -> audit.endedJobs() >= wanted);
+        }
+
+        void finish() throws Exception {
+            load.stopProducing();
+            await("each acknowledged job to end", () -> load.hasStoppedProducing() && audit.openJobs() == 0);
+            await(
+                    "the outbox to deliver each completed job",
+                    () -> audit.undelivered().isEmpty());
+            audit.requireExactly(load.list(Stream.of("READY", "RUNNING", "WAITING", "DONE", "DEAD")
+                    .map(state -> "/jobs?state=" + state + "&")
+                    .toList()));
+            audit.requireExactly(load.list(List.of("/queues/mail/jobs?", "/queues/held/jobs?")));
+            nodes.requireEqualStates();
+        }
+
+        private void await(String what, BooleanSupplier condition) throws Exception {
+            nodes.await(what, () -> {
+                nodes.requireRunning();
+                load.requireNoFailure();
+                audit.requireNoViolation();
+                return condition.getAsBoolean();
+            });
+        }
+    }
+}

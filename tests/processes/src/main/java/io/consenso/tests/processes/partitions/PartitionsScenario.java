@@ -1,0 +1,94 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.processes.partitions;
+
+import io.consenso.examples.LocalProcess;
+import io.consenso.examples.Protocol;
+import io.consenso.partitions.Placement;
+import io.consenso.tests.processes.cluster.ProcessCluster;
+import io.consenso.tests.processes.cluster.Scenario;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToIntFunction;
+
+/**
+ * Scales 64 partitions from three processes to six and back, under load. No command may fail or wait longer than a second, and
+ * the nodes must end with equal shares. Then a zone is killed, and all partitions must serve. Each key must be linearizable.
+ */
+public final class PartitionsScenario implements Scenario {
+    private static final List<String> THREE = ProcessCluster.FOUNDERS;
+    private static final List<String> SIX = List.of("a", "b", "c", "d", "e", "f");
+    private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+    @Override
+    public String name() {
+        return "partitions: 3 to 6 to 3 nodes, then a lost zone";
+    }
+
+    @Override
+    public void run(Path launcher, Protocol protocol, Path data) throws Exception {
+        try (ZonedNodes nodes = new ZonedNodes(launcher, protocol, data);
+                CountingLoad load = new CountingLoad()) {
+            nodes.want(THREE);
+            requireBalanced(nodes.awaitRest(THREE));
+            load.start(nodes.clientPort("a"));
+            List<CountingLoad.Tally> steps = new ArrayList<>();
+            steps.add(endStep("3 nodes", nodes, load));
+
+            nodes.want(SIX);
+            requireBalanced(nodes.awaitRest(SIX));
+            steps.add(endStep("3 to 6 nodes", nodes, load));
+
+            // As in Kubernetes, the signal comes together with the new list.
+            List<LocalProcess> leaving = nodes.processes().subList(THREE.size(), SIX.size());
+            nodes.want(THREE);
+            leaving.forEach(LocalProcess::terminate);
+            requireBalanced(nodes.awaitRest(THREE));
+            nodes.await("the end of the drained nodes", () -> leaving.stream().noneMatch(LocalProcess::isRunning));
+            steps.add(endStep("6 to 3 nodes", nodes, load));
+
+            // Commands that are on their way to this node fail.
+            nodes.process("c").kill();
+            endStep("a zone is killed", nodes, load);
+            steps.add(endStep("without that zone", nodes, load));
+
+            System.out.println("  " + load.requireLinearizable());
+            steps.forEach(PartitionsScenario::requireSmooth);
+        }
+    }
+
+    private static CountingLoad.Tally endStep(String name, ZonedNodes nodes, CountingLoad load)
+            throws InterruptedException {
+        nodes.await("a write to each partition", load::hasWrittenAll);
+        CountingLoad.Tally tally = load.nextStep();
+        System.out.printf(
+                Locale.ROOT,
+                "  %s: %d answers, %d failures, longest wait %d ms%n",
+                name,
+                tally.answered(),
+                tally.failures().size(),
+                tally.longest().toMillis());
+        return tally;
+    }
+
+    private static void requireSmooth(CountingLoad.Tally step) {
+        if (!step.failures().isEmpty() || step.longest().compareTo(WAIT_MAX) > 0) {
+            throw new AssertionError("a command has failed, or has waited longer than a second: " + step);
+        }
+    }
+
+    private static void requireBalanced(Placement placement) {
+        if (spread(placement, Placement.Member::copies) > 1 || spread(placement, Placement.Member::leaders) > 1) {
+            throw new AssertionError("the shares differ by more than one: " + placement.nodes());
+        }
+    }
+
+    private static int spread(Placement placement, ToIntFunction<Placement.Member> share) {
+        IntSummaryStatistics shares = placement.nodes().stream().mapToInt(share).summaryStatistics();
+        return shares.getMax() - shares.getMin();
+    }
+}

@@ -1,0 +1,95 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.processes.embedding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what needs a JVM of its own. Most have a single processor. */
+@Tag("process")
+class OwnJvmTest {
+    private final Path directory;
+
+    OwnJvmTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    @Test
+    void nothingRemainsOfAnApplicationThatSharesTheLibrary() throws Exception {
+        assertNothingRemains(Container.Contents.APPLICATION);
+    }
+
+    @Test
+    @Tag("long")
+    void nothingRemainsOfAnApplicationThatContainsTheLibraryAndItsDependencies() throws Exception {
+        assertNothingRemains(Container.Contents.DEPENDENCIES);
+    }
+
+    @Test
+    @Tag("long")
+    void nothingRemainsOfAnApplicationThatContainsOnlyTheLibrary() throws Exception {
+        assertNothingRemains(Container.Contents.LIBRARY);
+    }
+
+    @Test
+    void aShutdownHookClosesTheNodeWhileApplicationCodeExits() throws Exception {
+        assertThat(run(ExitingApplication.STATUS, ExitingApplication.class, directory.toString()))
+                .contains(ExitingApplication.CLOSED)
+                .doesNotContain("closing continues without it");
+    }
+
+    /** Runs on the JDK in {@code NEWEST_JAVA_HOME}, which {@code .ci/run} sets, or else on this one. */
+    @Test
+    void virtualThreadsWithoutACarrierStopNoGroup() throws Exception {
+        String newest = System.getenv("NEWEST_JAVA_HOME");
+        assumeTrue(newest != null || Runtime.version().feature() >= 21, "needs NEWEST_JAVA_HOME");
+        List<String> java = java(
+                newest == null ? System.getProperty("java.home") : newest,
+                "-Djdk.virtualThreadScheduler.parallelism=" + VirtualThreadLoad.CARRIERS);
+        assertThat(run(java, 0, VirtualThreadLoad.class, directory.toString()))
+                .contains("raft has served", "paxos has served");
+    }
+
+    private static List<String> java(String home, String option) {
+        return List.of(Path.of(home, "bin", "java").toString(), option);
+    }
+
+    private void assertNothingRemains(Container.Contents contents) throws Exception {
+        assertThat(run(0, Container.class, contents.name(), directory.toString()))
+                .contains("raft 100, paxos 100, large 100");
+    }
+
+    private String run(int status, Class<?> main, String... args) throws Exception {
+        return run(java(System.getProperty("java.home"), "-XX:ActiveProcessorCount=1"), status, main, args);
+    }
+
+    private String run(List<String> java, int status, Class<?> main, String... args) throws Exception {
+        List<String> command = new ArrayList<>(java);
+        command.addAll(
+                List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of(args));
+        Path output = directory.resolve("output");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            boolean hasEnded = process.waitFor(2, TimeUnit.MINUTES);
+            String printed = Files.readString(output);
+            assertThat(hasEnded).as("the process has ended: %s", printed).isTrue();
+            assertThat(process.exitValue()).as("%s", printed).isEqualTo(status);
+            return printed;
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+}
