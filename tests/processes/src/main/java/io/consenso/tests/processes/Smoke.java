@@ -9,6 +9,7 @@ import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.Protocol;
 import io.consenso.tests.processes.autopilot.AutopilotScenario;
 import io.consenso.tests.processes.cluster.Scenario;
+import io.consenso.tests.processes.cluster.Seed;
 import io.consenso.tests.processes.jobs.QueueScenario;
 import io.consenso.tests.processes.kv.DamageScenario;
 import io.consenso.tests.processes.kv.FullDiskScenario;
@@ -75,6 +76,9 @@ public final class Smoke implements Callable<Integer> {
 
     @Option(names = "--without", description = "Leaves out the scenarios whose names contain this text, unless named.")
     private List<String> without = new ArrayList<>();
+
+    @Option(names = "--seed", description = "Selects the requests and faults; 1 with --short, and otherwise random.")
+    private Long seed;
 
     @Parameters(index = "0", hidden = true, description = "The script that starts a node.")
     private Path launcher;
@@ -167,6 +171,10 @@ public final class Smoke implements Callable<Integer> {
         if (scenarios.isEmpty()) {
             throw new IllegalArgumentException("no scenario contains '" + part + "' in its name");
         }
+        if (seed == null) {
+            seed = isShort ? 1 : Seed.fresh();
+        }
+        print("requests and faults of --seed=%d", seed);
         int failed = 0;
         for (Protocol protocol : protocols) {
             for (Scenario scenario : scenarios) {
@@ -184,6 +192,7 @@ public final class Smoke implements Callable<Integer> {
         Path data = Files.createTempDirectory("consenso-smoke");
         long began = System.nanoTime();
         try {
+            Seed.use(seed);
             scenario.run(launcher, protocol, data);
             DirectoryTree.delete(data);
             print("PASS %s (%.0f s)", name, (System.nanoTime() - began) / 1e9);

@@ -20,6 +20,7 @@ class CoordinationTrialTest {
         return Stream.of(Protocol.values())
                 .flatMap(protocol -> LongStream.range(first, first + count)
                         .mapToObj(seed -> DynamicTest.dynamicTest(
-                                protocol + ", -Dconsenso.seed=" + seed, () -> RecipeTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed))));
+                                protocol + ", -Dconsenso.seed=" + seed,
+                                () -> RecipeTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed))));
     }
 }

@@ -11,6 +11,7 @@ import io.consenso.examples.ledger.LedgerCommand;
 import io.consenso.tests.processes.availability.WriteLoad;
 import io.consenso.tests.processes.cluster.ProcessCluster;
 import io.consenso.tests.processes.cluster.Scripts;
+import io.consenso.tests.processes.cluster.Seed;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -168,6 +169,7 @@ final class Pods extends ProcessCluster<Pod> {
                 withNames(
                         WriteLoad.class,
                         "--example=" + example,
+                        "--seed=" + Seed.random().nextLong(),
                         "--at=" + IntStream.range(0, 3).mapToObj(this::host).collect(Collectors.joining(",")),
                         "--tls=" + secret(CLIENT).directory()),
                 log("load"));

@@ -10,13 +10,24 @@ import io.consenso.client.Client;
 import io.consenso.client.MemberStatus;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Placement;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.NettyTransport;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 
 /** The remote client of one group, or of all partitions. */
-sealed interface LoadTarget {
+sealed interface LoadTarget extends AutoCloseable {
+    /** Opens a client with connections of its own. The number of partitions is 0 for one group. */
+    static LoadTarget open(NettyOptions network, String name, int partitions) throws IOException {
+        NettyTransport transport = NettyTransport.bind(network);
+        return partitions == 0
+                ? new OneGroup(transport, Client.open(transport, name))
+                : new AllPartitions(transport, PartitionClient.open(transport, name), partitions);
+    }
+
     List<GroupCalls> groups();
 
     /** Returns the highest index that this client has seen, or 0 if the groups have no common one. */
@@ -25,9 +36,11 @@ sealed interface LoadTarget {
     /** Throws {@link ExecutionException} unless this many members are ready, have the index, and do not change. */
     void requireMembers(long count, long index) throws ExecutionException, InterruptedException;
 
+    /** Ends the pending requests at once. */
+    @Override
     void close();
 
-    record OneGroup(Client client) implements LoadTarget {
+    record OneGroup(NettyTransport transport, Client client) implements LoadTarget {
         @Override
         public List<GroupCalls> groups() {
             return List.of(client);
@@ -58,11 +71,13 @@ sealed interface LoadTarget {
 
         @Override
         public void close() {
-            client.close();
+            try (transport) {
+                client.close();
+            }
         }
     }
 
-    record AllPartitions(PartitionClient client, int partitions) implements LoadTarget {
+    record AllPartitions(NettyTransport transport, PartitionClient client, int partitions) implements LoadTarget {
         @Override
         public List<GroupCalls> groups() {
             return IntStream.range(0, partitions).mapToObj(client::partition).toList();
@@ -85,7 +100,9 @@ sealed interface LoadTarget {
 
         @Override
         public void close() {
-            client.close();
+            try (transport) {
+                client.close();
+            }
         }
     }
 }

@@ -6,6 +6,11 @@ import static io.consenso.tests.processes.cluster.Checks.require;
 
 import io.consenso.ConsensusException;
 import io.consenso.GroupCalls;
+import io.consenso.testkit.history.Operation.Kind;
+import io.consenso.tests.processes.cluster.ProcessCluster.Probe;
+import io.consenso.tests.processes.load.Audit;
+import io.consenso.tests.processes.load.Load;
+import io.consenso.tests.processes.load.Timings;
 import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,9 +18,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -24,15 +32,17 @@ import java.util.stream.IntStream;
  */
 final class RunningLoad implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(100);
+    private static final int READ_EVERY = 4;
 
     private final Settings settings;
-    private final Acknowledgements acknowledgements = new Acknowledgements();
-    private final List<LoadClient> clients = new ArrayList<>();
+    private final Audit audit;
+    private final Load load;
+    private final List<LoadTarget> clients = new ArrayList<>();
 
     /** The earlier histories, with what has survived of each. */
-    private final Map<Rounds, List<Map<String, List<Long>>>> survivors = new LinkedHashMap<>();
+    private final Map<Round, List<Map<String, List<Long>>>> survivors = new LinkedHashMap<>();
 
-    private Rounds round;
+    private Round round;
     private String event = "";
     private long eventNanos;
 
@@ -55,33 +65,43 @@ final class RunningLoad implements AutoCloseable {
 
     RunningLoad(Settings settings) {
         this.settings = settings;
-        round = newRound();
-    }
-
-    private Rounds newRound() {
-        return new Rounds(Math.max(1, settings.partitions()), settings.lists(), acknowledgements);
+        audit = new Audit(1_000_000);
+        round = new Round(settings.lists(), audit);
+        load = new Load(this::poll, audit);
     }
 
     void start() throws IOException {
         for (int i = 0; i < settings.clients(); i++) {
-            LoadClient client = open();
-            clients.add(client);
-            client.start(i, round, settings.pause());
+            clients.add(open());
         }
+        load.start(clients.size(), settings.pause(), number -> actor(number, clients.get(number)));
     }
 
-    private LoadClient open() throws IOException {
-        return new LoadClient(settings.network(), settings.group(), settings.partitions());
+    private Load.Actor actor(int number, LoadTarget target) {
+        Round own = round;
+        AtomicLong steps = new AtomicLong();
+        return random -> own.step(
+                number, target.groups(), steps.incrementAndGet() % READ_EVERY == 0 ? Kind.QUERY : Kind.COMMAND, random);
+    }
+
+    private LoadTarget open() throws IOException {
+        return LoadTarget.open(settings.network(), settings.group(), settings.partitions());
+    }
+
+    private void poll(String what, Probe<Boolean, RuntimeException> condition) throws InterruptedException {
+        long began = System.nanoTime();
+        while (!condition.get()) {
+            require(
+                    System.nanoTime() - began < settings.timeout().toNanos(),
+                    "after " + settings.timeout().toSeconds() + " s still waiting for " + what + "; last failure: "
+                            + round.lastFailure());
+            Thread.sleep(5);
+        }
     }
 
     String await() throws InterruptedException {
         long began = System.nanoTime();
-        boolean isWritten = acknowledgements.await(began, settings.timeout());
-        round.requireNoWrongAnswer();
-        require(
-                isWritten,
-                "no write for " + settings.timeout().toSeconds() + " s; last failure: " + round.lastFailure());
-        return "ms=" + millis(System.nanoTime() - began);
+        return "ms=" + millis(load.awaitNewWriteNanos() - began);
     }
 
     String begin(String name) {
@@ -100,12 +120,13 @@ final class RunningLoad implements AutoCloseable {
             await();
         }
         long now = System.nanoTime();
+        Timings writes = audit.timings().writes().between(eventNanos, now);
         long ofOneClient = IntStream.range(0, settings.clients())
-                .mapToLong(one -> acknowledgements.longestPauseNanos(eventNanos, now, client -> client == one))
+                .mapToLong(one -> writes.where(write -> write.client() == one).longestPauseNanos(eventNanos, now))
                 .max()
                 .orElseThrow();
-        return "longest_ms=" + millis(acknowledgements.longestPauseNanos(eventNanos, now, client -> true))
-                + " client_ms=" + millis(ofOneClient) + " writes=" + acknowledgements.count(eventNanos, now)
+        return "longest_ms=" + millis(writes.longestPauseNanos(eventNanos, now))
+                + " client_ms=" + millis(ofOneClient) + " writes=" + writes.count()
                 + " event=" + name;
     }
 
@@ -113,20 +134,21 @@ final class RunningLoad implements AutoCloseable {
         long agoMillis = System.currentTimeMillis() - epochMillis;
         require(agoMillis >= 0 && agoMillis < TimeUnit.DAYS.toMillis(1), "the instant must be within the last day");
         long fromNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
-        if (acknowledgements.firstSince(fromNanos).isEmpty()) {
+        Supplier<OptionalLong> first = () ->
+                audit.timings().writes().between(fromNanos, Long.MAX_VALUE).firstNanos();
+        if (first.get().isEmpty()) {
             await();
         }
-        return "ms=" + millis(acknowledgements.firstSince(fromNanos).orElseThrow() - fromNanos);
+        return "ms=" + millis(first.get().orElseThrow() - fromNanos);
     }
 
     String members(long count) throws InterruptedException {
         long began = System.nanoTime();
         await();
-        List<Set<Long>> writes = round.acknowledged();
-        long index =
-                clients.stream().mapToLong(each -> each.target().index()).max().orElseThrow();
+        Set<Long> writes = audit.acknowledged();
+        long index = clients.stream().mapToLong(LoadTarget::index).max().orElseThrow();
         retry(() -> {
-            clients.get(0).target().requireMembers(count, index);
+            clients.get(0).requireMembers(count, index);
             return count;
         });
         round.replicated(writes);
@@ -136,33 +158,31 @@ final class RunningLoad implements AutoCloseable {
     /** The running clients stay with their history. Only a new one would use a second group. */
     String lost(long seconds) throws IOException, InterruptedException {
         round.loseMajority();
-        LoadClient fresh = open();
-        try (fresh) {
-            fresh.start(settings.clients(), round, settings.pause());
+        Load.Clients fresh;
+        try (LoadTarget target = open()) {
+            fresh = load.start(1, settings.pause(), any -> actor(settings.clients(), target));
             TimeUnit.SECONDS.sleep(seconds);
+            fresh.requestStop();
         }
         fresh.awaitStopped();
-        round.requireNoWrongAnswer();
+        load.requireNoFailure();
         return "";
     }
 
     String recovered() throws IOException, InterruptedException {
         require(round.isLost(), "the majority was not declared lost");
-        close();
-        for (LoadClient client : clients) {
-            client.awaitStopped();
-        }
+        load.requestStop();
+        clients.forEach(LoadTarget::close);
         clients.clear();
-        Rounds old = round;
-        try (LoadClient reader = open()) {
-            List<Map<String, List<Long>>> content =
-                    retry(() -> old.read(reader.target().groups()));
+        Round old = round;
+        try (LoadTarget reader = open()) {
+            load.stop();
+            List<Map<String, List<Long>>> content = retry(() -> old.read(reader.groups()));
             survivors.put(old, content);
             int missing = old.check(content);
-            int acknowledged = old.acknowledged().stream().mapToInt(Set::size).sum();
-            return "kept=" + (acknowledged - missing) + " missing=" + missing;
+            return "kept=" + (old.acknowledgedCount() - missing) + " missing=" + missing;
         } finally {
-            round = newRound();
+            round = new Round(settings.lists(), audit);
             start();
         }
     }
@@ -171,18 +191,15 @@ final class RunningLoad implements AutoCloseable {
     String finish() throws InterruptedException {
         require(!round.isLost(), "the majority is still lost, so the writes cannot be checked");
         await();
-        clients.forEach(LoadClient::stop);
-        for (LoadClient client : clients) {
-            client.awaitStopped();
-        }
-        List<GroupCalls> reader = clients.get(0).target().groups();
+        load.stop();
+        List<GroupCalls> reader = clients.get(0).groups();
         round.check(retry(() -> round.read(reader)));
-        for (Map.Entry<Rounds, List<Map<String, List<Long>>>> old : survivors.entrySet()) {
+        for (Map.Entry<Round, List<Map<String, List<Long>>>> old : survivors.entrySet()) {
             require(
                     retry(() -> old.getKey().read(reader)).equals(old.getValue()),
                     "what has survived a recovery has changed since");
         }
-        return "linearizable: " + acknowledgements.count() + " acknowledged writes, " + survivors.size()
+        return "linearizable: " + audit.acknowledgedCount() + " acknowledged writes, " + survivors.size()
                 + " recoveries";
     }
 
@@ -207,6 +224,7 @@ final class RunningLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(LoadClient::close);
+        load.close();
+        clients.forEach(LoadTarget::close);
     }
 }

@@ -8,6 +8,7 @@ import io.consenso.ForeignText;
 import io.consenso.Words;
 import io.consenso.cli.Arguments;
 import io.consenso.examples.LocalProcess;
+import io.consenso.tests.processes.cluster.Seed;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.TlsOptions;
 import java.io.BufferedReader;
@@ -67,6 +68,9 @@ public final class WriteLoad implements Callable<Integer> {
     @Option(names = "--timeout-seconds", description = "How long a line waits for the group; 90 by default.")
     private int timeoutSeconds = 90;
 
+    @Option(names = "--seed", description = "Selects the requests; random by default.")
+    private long seed = Seed.fresh();
+
     private boolean hasFailed;
 
     private WriteLoad() {}
@@ -90,6 +94,8 @@ public final class WriteLoad implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         try (RunningLoad load = new RunningLoad(settings());
                 BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
+            Seed.use(seed);
+            System.err.println("requests of --seed=" + seed);
             load.start();
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.strip().split("\\s+", 2);

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The library of the storage tests that simulates a faulty disk for a process.
@@ -59,8 +58,7 @@ public record FaultyDisk(Path library) {
         // The simulated disk numbers its removed files from 0 at each start.
         DirectoryTree.delete(Files.createDirectories(Path.of(directory + ".removed")));
         Map<String, String> environment = new HashMap<>(faults);
-        environment.putIfAbsent(
-                "FAULTY_SEED", Integer.toString(ThreadLocalRandom.current().nextInt(1 << 30)));
+        environment.putIfAbsent("FAULTY_SEED", Integer.toString(Seed.random().nextInt(1 << 30)));
         start(process, directory, environment);
     }
 }

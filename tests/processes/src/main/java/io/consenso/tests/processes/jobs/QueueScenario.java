@@ -9,6 +9,9 @@ import com.sun.net.httpserver.HttpServer;
 import io.consenso.examples.Protocol;
 import io.consenso.tests.processes.cluster.BootProcess;
 import io.consenso.tests.processes.cluster.Scenario;
+import io.consenso.tests.processes.cluster.Seed;
+import io.consenso.tests.processes.load.Audit;
+import io.consenso.tests.processes.load.Load;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -33,24 +37,26 @@ public final class QueueScenario implements Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        QueueAudit audit = new QueueAudit();
+        Audit audit = new Audit();
+        JobOutcomes outcomes = new JobOutcomes(audit);
+        RandomGenerator refusals = Seed.random();
         HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext("/", exchange -> QueueLoad.receive(exchange, audit));
+        webhook.createContext("/", exchange -> QueueLoad.receive(exchange, outcomes, refusals));
         webhook.start();
         try (var nodes = new QueueNodes(
                         launcher, protocol, data, webhook.getAddress().getPort());
-                var load = new QueueLoad(nodes.processes(), audit)) {
-            Steps steps = new Steps(nodes, load, audit);
-            load.start();
+                var load = new QueueLoad(nodes, audit, outcomes)) {
+            Steps steps = new Steps(nodes, load, outcomes);
+            Load.Clients producers = load.start();
             steps.upgradeUnderFaults();
-            steps.finish();
+            steps.finish(producers);
         } finally {
             webhook.stop(0);
         }
-        print("  %s", audit.summary());
+        print("  %s", outcomes.summary());
     }
 
-    private record Steps(QueueNodes nodes, QueueLoad load, QueueAudit audit) {
+    private record Steps(QueueNodes nodes, QueueLoad load, JobOutcomes outcomes) {
         void upgradeUnderFaults() throws Exception {
             startAndWork();
             killAndUpgrade(nodes.leader());
@@ -85,28 +91,27 @@ public final class QueueScenario implements Scenario {
             start();
             nodes.awaitReady();
             load.setSlow(false);
-            int wanted = audit.endedJobs() + JOBS_BETWEEN_FAULTS;
-            await("jobs to be completed", () -> audit.endedJobs() >= wanted);
+            int wanted = outcomes.endedJobs() + JOBS_BETWEEN_FAULTS;
+            await("jobs to be completed", () -> outcomes.endedJobs() >= wanted);
         }
 
-        void finish() throws Exception {
-            load.stopProducing();
-            await("each acknowledged job to end", () -> load.hasStoppedProducing() && audit.openJobs() == 0);
+        void finish(Load.Clients producers) throws Exception {
+            producers.requestStop();
+            await("each acknowledged job to end", () -> producers.haveStopped() && outcomes.openJobs() == 0);
             await(
                     "the outbox to deliver each completed job",
-                    () -> audit.undelivered().isEmpty());
-            audit.requireExactly(load.list(Stream.of("READY", "RUNNING", "WAITING", "DONE", "DEAD")
+                    () -> outcomes.undelivered().isEmpty());
+            outcomes.requireExactly(load.list(Stream.of("READY", "RUNNING", "WAITING", "DONE", "DEAD")
                     .map(state -> "/jobs?state=" + state + "&")
                     .toList()));
-            audit.requireExactly(load.list(List.of("/queues/mail/jobs?", "/queues/held/jobs?")));
+            outcomes.requireExactly(load.list(List.of("/queues/mail/jobs?", "/queues/held/jobs?")));
             nodes.requireEqualStates();
         }
 
         private void await(String what, BooleanSupplier condition) throws Exception {
-            nodes.await(what, () -> {
+            load.await(what, () -> {
                 nodes.requireRunning();
-                load.requireNoFailure();
-                audit.requireNoViolation();
+                outcomes.requireNoViolation();
                 return condition.getAsBoolean();
             });
         }

@@ -41,7 +41,7 @@ public final class FullDiskScenario implements Scenario {
                         Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", "0"));
             }
             cluster.awaitLeader();
-            Load load = new Load(cluster, 3);
+            KvLoad load = new KvLoad(cluster, 3);
             try (load) {
                 load.awaitMore(WRITES);
                 NodeProcess first = cluster.awaitLeader();

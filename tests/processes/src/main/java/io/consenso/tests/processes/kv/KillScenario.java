@@ -39,7 +39,7 @@ public final class KillScenario implements Scenario {
         try (KvCluster cluster = new KvCluster(launcher, protocol, data, flags)) {
             cluster.start();
             List<Long> failOverMillis = new ArrayList<>();
-            Load load = new Load(cluster, WRITERS);
+            KvLoad load = new KvLoad(cluster, WRITERS);
             try (load) {
                 for (int i = 0; i < KILLS; i++) {
                     TimeUnit.MILLISECONDS.sleep(500);
@@ -82,7 +82,7 @@ public final class KillScenario implements Scenario {
     }
 
     /** Kills a node, waits until writes succeed again, and restarts the node. Returns the wait in milliseconds. */
-    private static long kill(KvCluster cluster, Load load, String role, NodeProcess target) throws Exception {
+    private static long kill(KvCluster cluster, KvLoad load, String role, NodeProcess target) throws Exception {
         long began = System.nanoTime();
         target.kill();
         // The killed node may have answered a write that started before its process ended.

@@ -25,7 +25,7 @@ public final class LostMajorityScenario implements Scenario {
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (KvCluster cluster = new KvCluster(launcher, protocol, data, List.of("--snapshot-entries", "500"))) {
             cluster.start();
-            Load load = new Load(cluster, WRITERS);
+            KvLoad load = new KvLoad(cluster, WRITERS);
             try (load) {
                 cluster.await("some writes", () -> cluster.nodes().get(2).number("applied_index") > 1_000);
             }

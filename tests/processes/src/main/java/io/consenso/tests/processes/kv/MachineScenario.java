@@ -58,8 +58,8 @@ public final class MachineScenario implements Scenario {
     public void run(Path launcher, Protocol protocol, Path temporary) throws Exception {
         Path data = temporary.toRealPath();
         FaultyDisk disk = FaultyDisk.compile(launcher, data);
-        List<String> command =
-                List.of(launcher.resolveSibling("../lab/src/main/sh/run").toString(), BackedUpNode.class.getName(), "node");
+        List<String> command = List.of(
+                launcher.resolveSibling("../lab/src/main/sh/run").toString(), BackedUpNode.class.getName(), "node");
         List<String> flags =
                 List.of("--snapshot-bytes", Integer.toString(KEYS_PER_SNAPSHOT * VALUE_BYTES), "--free-bytes-min=0");
         try (KvCluster cluster = KvCluster.withHostNames(command, protocol, data, flags)) {
@@ -70,7 +70,7 @@ public final class MachineScenario implements Scenario {
                         Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", Long.toString(FREE_BYTES)));
             }
             write(cluster.awaitLeader(), KEYS);
-            Load load = new Load(cluster, CLIENTS);
+            KvLoad load = new KvLoad(cluster, CLIENTS);
             try (load) {
                 startSecondProcess(cluster);
                 checkPause(load, "with a second process on the directory of a node");
@@ -175,7 +175,7 @@ public final class MachineScenario implements Scenario {
         return node.timesLogged(BackedUpNode.DONE);
     }
 
-    private static void checkPause(Load load, String when) {
+    private static void checkPause(KvLoad load, String when) {
         long millis = load.takeLongestPauseMillis();
         print("  longest pause of writes %s: %d ms", when, millis);
         require(millis <= PAUSE_MILLIS_MAX, "writes paused for " + millis + " ms " + when);

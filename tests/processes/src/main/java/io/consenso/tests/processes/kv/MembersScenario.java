@@ -31,7 +31,7 @@ public final class MembersScenario implements Scenario {
             for (String id : List.of("d", "e", "f", "g", "h")) {
                 added.add(cluster.startNew(id));
             }
-            Load load = new Load(cluster, WRITERS);
+            KvLoad load = new KvLoad(cluster, WRITERS);
             try (load) {
                 cluster.wipe(cluster.nodes().get(0));
                 printPause("the disk of a founder replaced by an empty one", load);
@@ -57,7 +57,7 @@ public final class MembersScenario implements Scenario {
         }
     }
 
-    private static void printPause(String step, Load load) {
+    private static void printPause(String step, KvLoad load) {
         print("  %s; longest pause without an acknowledged write: %d ms", step, load.takeLongestPauseMillis());
     }
 }

@@ -33,7 +33,7 @@ public final class MigrationScenario implements Scenario {
         Builds builds = Builds.of("0.1", launcher);
         try (KvCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
-            Load load = new Load(cluster, WRITERS);
+            KvLoad load = new KvLoad(cluster, WRITERS);
             try (load) {
                 cluster.await(
                         "a snapshot and a log after it on all nodes",
@@ -63,7 +63,7 @@ public final class MigrationScenario implements Scenario {
         }
     }
 
-    private static void replaceEach(KvCluster cluster, Builds builds, Load load) throws Exception {
+    private static void replaceEach(KvCluster cluster, Builds builds, KvLoad load) throws Exception {
         NodeProcess last = cluster.nodes().get(cluster.nodes().size() - 1);
         for (NodeProcess node : cluster.nodes()) {
             node.stop();

@@ -54,7 +54,7 @@ public final class UpgradeScenario implements Scenario {
             try (Jedis jedis = cluster.awaitLeader().connect()) {
                 jedis.set("text", TEXT);
             }
-            Load load = new Load(cluster, WRITERS);
+            KvLoad load = new KvLoad(cluster, WRITERS);
             try (load) {
                 Upgrade upgrade = new Upgrade(cluster, builds, data);
                 upgrade.mixBuilds();

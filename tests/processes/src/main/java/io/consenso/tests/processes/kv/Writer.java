@@ -4,9 +4,10 @@ package io.consenso.tests.processes.kv;
 
 import static io.consenso.tests.processes.cluster.Checks.require;
 
+import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.history.Operation.Kind;
-import io.consenso.tests.processes.availability.Acknowledgements;
-import io.consenso.tests.processes.availability.Audit;
+import io.consenso.tests.processes.load.Audit;
+import io.consenso.tests.processes.load.Load;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
@@ -24,26 +26,19 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * A client that appends to and increments its own keys, one request at a time, and has the answers checked by an {@link
  * Audit}. After an error it uses the next node.
  */
-final class Writer implements Runnable {
+final class Writer implements Load.Actor {
     private static final int READ_EVERY = 5;
     private static final int STEPS_PER_KEY = 200;
 
     /** A token has seven digits and a semicolon. */
     private static final int TOKEN_BYTES = 8;
 
-    private static final int REQUESTS_MAX = 2_000_000;
-
     private final int number;
     private final List<Supplier<Jedis>> nodes;
-    private final Acknowledgements acknowledgements;
-    private final Audit lists = new Audit(REQUESTS_MAX);
-    private final Audit counters = new Audit(REQUESTS_MAX);
+    private final Audit audit;
     private int steps;
-    private int unknown;
     private int at;
     private @Nullable Jedis jedis;
-    private volatile boolean stopped;
-    private volatile @Nullable RuntimeException failure;
 
     /** Sends the request with this id, and records its answer. */
     private interface Request {
@@ -51,39 +46,21 @@ final class Writer implements Runnable {
     }
 
     /** @param nodes each creates a connection to one node */
-    Writer(int number, List<Supplier<Jedis>> nodes, Acknowledgements acknowledgements) {
+    Writer(int number, List<Supplier<Jedis>> nodes, Audit audit) {
         this.number = number;
         this.nodes = nodes;
-        this.acknowledgements = acknowledgements;
+        this.audit = audit;
         at = number % nodes.size();
     }
 
-    void stop() {
-        stopped = true;
-    }
-
     @Override
-    public void run() {
-        try {
-            while (!stopped) {
-                step();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            failure = e;
-        } finally {
-            disconnect();
-        }
-    }
-
-    void step() throws InterruptedException {
+    public void step(RandomGenerator random) throws InterruptedException {
         String list = key("log", steps);
         String counter = key("count", steps);
-        attempt(lists, list, Kind.COMMAND, (node, id) -> lists.answered(id, tokensIn(node.append(list, token(id)))));
-        attempt(counters, counter, Kind.COMMAND, (node, id) -> counters.answered(id, node.incr(counter)));
+        attempt(list, Kind.COMMAND, (node, id) -> audit.answered(id, tokensIn(node.append(list, token(id)))));
+        attempt(counter, Kind.COMMAND, (node, id) -> audit.answered(id, node.incr(counter)));
         if (steps++ % READ_EVERY == 0) {
-            attempt(lists, list, Kind.QUERY, (node, id) -> lists.answered(id, tokens(node.get(list))));
+            attempt(list, Kind.QUERY, (node, id) -> audit.answered(id, tokens(node.get(list))));
         }
     }
 
@@ -107,23 +84,19 @@ final class Writer implements Runnable {
                 .toList();
     }
 
-    private void attempt(Audit audit, String key, Kind kind, Request request) throws InterruptedException {
+    private void attempt(String key, Kind kind, Request request) throws InterruptedException {
         Jedis node = connection();
         if (node == null) {
             return;
         }
-        long began = System.nanoTime();
         long id = audit.begin(number, key, kind);
         try {
             request.send(node, id);
-            if (kind == Kind.COMMAND) {
-                acknowledgements.add(number, began, System.nanoTime());
-            }
         } catch (JedisConnectionException | JedisDataException e) {
             String error = String.valueOf(e.getMessage());
-            if (e instanceof JedisConnectionException || (kind == Kind.COMMAND && error.startsWith("UNKNOWN"))) {
-                unknown += kind == Kind.COMMAND ? 1 : 0;
-            } else {
+            boolean isUnknown =
+                    e instanceof JedisConnectionException || (kind == Kind.COMMAND && error.startsWith("UNKNOWN"));
+            if (!isUnknown) {
                 require(
                         error.startsWith("CLUSTERDOWN") || error.startsWith("TRYAGAIN"),
                         "a " + kind + " fails with " + error);
@@ -151,35 +124,29 @@ final class Writer implements Runnable {
         TimeUnit.MILLISECONDS.sleep(20);
     }
 
-    private void disconnect() {
+    @Override
+    public void disconnect() {
         if (jedis != null) {
             jedis.close();
             jedis = null;
         }
     }
 
-    /** Throws if an answer was wrong in itself. That ends the writer. */
-    void requireNoFailure() {
-        if (failure != null) {
-            throw new IllegalStateException("writer " + number + ": " + failure, failure);
+    /** Reads the keys of all writers after their last steps, and checks all answers. */
+    static void check(Jedis node, Audit audit) {
+        Map<String, List<Long>> lists = new HashMap<>();
+        for (String key :
+                audit.requests(0).stream().map(Operation::key).distinct().toList()) {
+            long id = audit.begin(0, key, Kind.QUERY);
+            if (key.contains(":log:")) {
+                List<Long> tokens = tokens(node.get(key));
+                lists.put(key, tokens);
+                audit.answered(id, tokens);
+            } else {
+                audit.answered(id, Long.parseLong(Objects.requireNonNullElse(node.get(key), "0")));
+            }
         }
-    }
-
-    /** Reads all keys after the last step, and checks all answers. Returns the number of writes of unknown outcome. */
-    int check(Jedis node) {
-        requireNoFailure();
-        Map<String, List<Long>> content = new HashMap<>();
-        for (int step = 0; step < steps; step += STEPS_PER_KEY) {
-            String list = key("log", step);
-            String counter = key("count", step);
-            List<Long> tokens = tokens(node.get(list));
-            content.put(list, tokens);
-            lists.answered(lists.begin(number, list, Kind.QUERY), tokens);
-            long count = Long.parseLong(Objects.requireNonNullElse(node.get(counter), "0"));
-            counters.answered(counters.begin(number, counter, Kind.QUERY), count);
-        }
-        lists.check(content, lists.acknowledged());
-        counters.requireLinearizable();
-        return unknown;
+        audit.requireLinearizable();
+        audit.requireLists(lists, audit.acknowledged());
     }
 }

@@ -20,12 +20,12 @@ public final class LedgerKillScenario implements Scenario {
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (var nodes = new LedgerNodes(launcher, protocol, data, 40)) {
             nodes.start();
-            try (var audit = new LedgerAudit(nodes, Duration.ofMillis(200))) {
-                audit.start(4);
-                audit.awaitTransfers(100);
+            try (var load = new LedgerLoad(nodes, Duration.ofMillis(200))) {
+                load.start(4);
+                load.awaitMore(100);
                 String leader = nodes.leader();
                 nodes.process(leader).kill();
-                audit.awaitTransfers(100);
+                load.awaitMore(100);
                 nodes.start(leader, Map.of());
                 nodes.awaitCaughtUp(leader);
 
@@ -36,8 +36,8 @@ public final class LedgerKillScenario implements Scenario {
                 }
                 Files.delete(nodes.powerOffMark());
                 nodes.start();
-                audit.awaitTransfers(100);
-                audit.finish();
+                load.awaitMore(100);
+                load.finish();
             }
             nodes.requireEqualStates();
         }

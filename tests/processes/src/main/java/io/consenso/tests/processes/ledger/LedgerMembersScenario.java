@@ -23,26 +23,26 @@ public final class LedgerMembersScenario implements Scenario {
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (var nodes = new LedgerNodes(launcher, protocol, data, 100)) {
             nodes.start();
-            try (var audit = new LedgerAudit(nodes, Duration.ofMillis(200))) {
-                audit.start(4);
-                audit.awaitTransfers(100);
-                fillAndFree(nodes, audit, nodes.leader());
+            try (var load = new LedgerLoad(nodes, Duration.ofMillis(200))) {
+                load.start(4);
+                load.awaitMore(100);
+                fillAndFree(nodes, load, nodes.leader());
                 for (String id : nodes.ids()) {
                     nodes.replace(id, id + "2");
                     require(nodes.timesLogged(id + "2", "snapshot installed") > 0, "no snapshot was installed");
-                    audit.awaitTransfers(20);
+                    load.awaitMore(20);
                 }
-                audit.finish();
+                load.finish();
             }
             nodes.requireEqualStates();
         }
     }
 
     /** The node may halt, if RocksDB has written to the full disk. It must never apply something else than the others. */
-    private static void fillAndFree(LedgerNodes nodes, LedgerAudit audit, String id) throws Exception {
+    private static void fillAndFree(LedgerNodes nodes, LedgerLoad load, String id) throws Exception {
         Files.createFile(nodes.fullMark(id));
         nodes.await("another leader", () -> !nodes.leader().equals(id));
-        audit.awaitTransfers(100);
+        load.awaitMore(100);
         boolean hasHalted = nodes.timesLogged(id, "halted") > 0;
         require(hasHalted || nodes.process(id).isRunning(), id + " has ended without a halt");
         Files.delete(nodes.fullMark(id));

@@ -8,6 +8,7 @@ import static io.consenso.tests.processes.cluster.Checks.require;
 import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
 import io.consenso.tests.processes.cluster.Scenario;
+import io.consenso.tests.processes.cluster.Seed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -72,7 +72,7 @@ public final class LedgerPowerScenario implements Scenario {
             require(missed > STEPS_MIN, "the power did not fail at step " + missed + " of " + cuts.name());
             print("  the power failed at each of %d steps of %s", missed - 1, cuts.name());
         } else {
-            int step = 1 + ThreadLocalRandom.current().nextInt(STEPS_MIN);
+            int step = 1 + Seed.random().nextInt(STEPS_MIN);
             require(
                     cuts.inOneGroup(step, 1).isEmpty(),
                     "the power did not fail at step " + step + " of " + cuts.name());
@@ -117,15 +117,15 @@ public final class LedgerPowerScenario implements Scenario {
             try (var nodes = new LedgerNodes(launcher, protocol, Files.createDirectories(directory), 1_000_000)) {
                 nodes.start();
                 // An order that fired would add the steps of its log entry.
-                try (var audit = new LedgerAudit(nodes, Duration.ofDays(1))) {
-                    audit.start(0);
+                try (var load = new LedgerLoad(nodes, Duration.ofDays(1))) {
+                    load.start(0);
                     var steps =
-                            new Steps(nodes, audit, directory.resolve("armed").toAbsolutePath());
+                            new Steps(nodes, load, directory.resolve("armed").toAbsolutePath());
                     do {
                         hasFailed = procedure.failsAt(steps, ++step);
                     } while (hasFailed && step + 1 < first + count);
                     steps.restart(0);
-                    audit.finish();
+                    load.finish();
                 }
             } catch (Exception e) {
                 throw new IllegalStateException("at or before step " + step + " of " + name + ": " + e, e);
@@ -140,15 +140,15 @@ public final class LedgerPowerScenario implements Scenario {
      */
     private static final class Steps {
         private final LedgerNodes nodes;
-        private final LedgerAudit audit;
+        private final LedgerLoad load;
         private final Path armed;
 
         /** When the follower was stopped for the last installation. The peer that leads next has served nothing since. */
         private long stoppedAtNanos = System.nanoTime();
 
-        Steps(LedgerNodes nodes, LedgerAudit audit, Path armed) {
+        Steps(LedgerNodes nodes, LedgerLoad load, Path armed) {
             this.nodes = nodes;
-            this.audit = audit;
+            this.load = load;
             this.armed = armed;
         }
 
@@ -208,7 +208,7 @@ public final class LedgerPowerScenario implements Scenario {
 
         private void transfer(int count) throws InterruptedException {
             for (int i = 0; i < count; i++) {
-                audit.transfer();
+                load.transfer(0, Seed.random());
             }
         }
 

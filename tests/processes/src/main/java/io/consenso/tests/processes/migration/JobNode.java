@@ -89,9 +89,10 @@ public final class JobNode {
 
     private static Path writeRows(TableView view, Path file) {
         try (var out = new PrintWriter(file.toFile(), StandardCharsets.UTF_8)) {
-            view.scan(JobQueue.JOBS.all()).forEach(row -> out.println(JobAudit.jobLine(row.getKey(), row.getValue())));
+            view.scan(JobQueue.JOBS.all())
+                    .forEach(row -> out.println(ExpectedTables.jobLine(row.getKey(), row.getValue())));
             view.scan(JobQueue.BY_QUEUE.all())
-                    .forEach(row -> out.println(JobAudit.indexLine(row.getValue(), row.getKey())));
+                    .forEach(row -> out.println(ExpectedTables.indexLine(row.getValue(), row.getKey())));
             return file;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

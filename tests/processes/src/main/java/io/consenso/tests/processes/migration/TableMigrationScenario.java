@@ -40,10 +40,10 @@ public final class TableMigrationScenario implements Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        JobAudit audit = new JobAudit(jobs);
+        ExpectedTables expected = new ExpectedTables(jobs);
         // With kills, some snapshots must fall into the migration. Otherwise the number is the default.
         try (var nodes = new JobNodes(protocol, data, jobs, kills ? jobs / 2_000 : 100_000);
-                var load = new JobLoad(nodes, audit)) {
+                var load = new JobLoad(nodes, expected)) {
             for (String id : FOUNDERS) {
                 nodes.start(id, 1);
             }
@@ -57,9 +57,9 @@ public final class TableMigrationScenario implements Scenario {
             }
             nodes.awaitReady(2);
             load.useVersion2();
-            load.awaitCommands(COMMANDS_PER_STEP);
+            load.awaitMore(COMMANDS_PER_STEP);
             load.stop();
-            audit.requireExactly(nodes.rows(FOUNDERS.get(0)));
+            expected.requireExactly(nodes.rows(FOUNDERS.get(0)));
             StateCheck.requireEqualStates(nodes, nodes.client.admin());
             nodes.requireRunning();
         }
@@ -69,7 +69,7 @@ public final class TableMigrationScenario implements Scenario {
     private void rollOut(JobNodes nodes, JobLoad load) throws Exception {
         for (String id : FOUNDERS) {
             nodes.awaitReady(1);
-            load.awaitCommands(COMMANDS_PER_STEP);
+            load.awaitMore(COMMANDS_PER_STEP);
             if (kills) {
                 nodes.process(id).kill();
             } else {
@@ -86,7 +86,7 @@ public final class TableMigrationScenario implements Scenario {
         String second = awaitLeaderAfter(nodes, jobs / 2);
         killAndStart(nodes, second, List.of(second));
         nodes.awaitReady(2);
-        // The audit reads this node, so the new tables must also survive a start.
+        // The check of the tables reads this node, so the new tables must also survive a start.
         nodes.process(FOUNDERS.get(0)).kill();
         nodes.start(FOUNDERS.get(0), 2);
     }
@@ -115,22 +115,26 @@ public final class TableMigrationScenario implements Scenario {
     }
 
     private void upgradeAndMeasure(JobNodes nodes, JobLoad load) throws Exception {
-        load.awaitCommands(MEASURED_COMMANDS); // warms up
+        load.awaitMore(MEASURED_COMMANDS); // warms up
         long steadyFromNanos = System.nanoTime();
-        load.awaitCommands(MEASURED_COMMANDS);
+        load.awaitMore(MEASURED_COMMANDS);
         long steadyUntilNanos = System.nanoTime();
         rollOut(nodes, load);
         awaitLeaderAfter(nodes, 0);
         long fromNanos = System.nanoTime();
         awaitLeaderAfter(nodes, Long.MAX_VALUE);
         long untilNanos = System.nanoTime();
-        load.awaitCommands(COMMANDS_PER_STEP);
+        load.awaitMore(COMMANDS_PER_STEP);
         printWaits("before the upgrade", load, steadyFromNanos, steadyUntilNanos);
         printWaits("migration of " + jobs + " jobs", load, fromNanos, untilNanos);
     }
 
+    /** Prints the whole waits of the commands that were pending at some time of the phase. */
     private static void printWaits(String phase, JobLoad load, long fromNanos, long untilNanos) {
-        LongSummaryStatistics waits = load.waitsBetween(fromNanos, untilNanos);
+        LongSummaryStatistics waits = load.audit()
+                .timings()
+                .where(each -> each.atNanos() >= fromNanos && each.begunNanos() <= untilNanos)
+                .waitsNanos();
         print(
                 "  %s: %.1f s, %,d commands, mean wait %.1f ms, longest wait %.0f ms",
                 phase,

@@ -11,9 +11,11 @@ import io.consenso.Role;
 import io.consenso.client.Client;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
-import io.consenso.tests.processes.availability.Acknowledgements;
+import io.consenso.testkit.history.Operation.Kind;
 import io.consenso.tests.processes.cluster.ProcessCluster;
 import io.consenso.tests.processes.cluster.Scenario;
+import io.consenso.tests.processes.load.Audit;
+import io.consenso.tests.processes.load.Load;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +40,8 @@ public final class OverloadScenario implements Scenario {
     /** With fewer commands, answers and refusals, the load would prove nothing. */
     private static final int EVENTS_MIN = 200;
 
-    private static final List<String> FAULTS = List.of(OverloadedNode.HALTED, "OutOfMemoryError", "Too many open files");
+    private static final List<String> FAULTS =
+            List.of(OverloadedNode.HALTED, "OutOfMemoryError", "Too many open files");
 
     @Override
     public String name() {
@@ -50,10 +53,11 @@ public final class OverloadScenario implements Scenario {
         try (var cluster = new ProcessCluster<LocalProcess>(data, TIMEOUT, Duration.ofMillis(50));
                 NettyTransport transport = NettyTransport.client(
                         FOUNDERS.stream().map(cluster::address).toArray(String[]::new));
-                Client modest = Client.open(transport, OverloadedNode.GROUP)) {
+                Client modest = Client.open(transport, OverloadedNode.GROUP);
+                Load load = new Load(cluster::await)) {
             FOUNDERS.forEach(id -> cluster.add(process(cluster, id, protocol)));
             cluster.start();
-            new Run(cluster, modest).run();
+            new Run(cluster, modest, load).run();
         }
     }
 
@@ -84,10 +88,10 @@ public final class OverloadScenario implements Scenario {
         private final List<LocalProcess> nodes;
         private final List<InetSocketAddress> addresses;
         private final Client modest;
-        private final Acknowledgements answers = new Acknowledgements();
-        private long sum;
+        private final Load load;
 
-        Run(ProcessCluster<LocalProcess> cluster, Client modest) {
+        Run(ProcessCluster<LocalProcess> cluster, Client modest, Load load) {
+            this.load = load;
             this.cluster = cluster;
             this.modest = modest;
             nodes = cluster.processes();
@@ -97,23 +101,27 @@ public final class OverloadScenario implements Scenario {
         }
 
         void run() throws Exception {
-            await("a leader", () -> leader().isPresent(), () -> {});
-            await("commands on all members", () -> hasApplied(nodes, 10), this::useGroup);
+            await("a leader", () -> leader().isPresent());
+            load.start(1, Duration.ofMillis(50), client -> random -> useGroup());
+            await("commands on all members", () -> hasApplied(nodes, 10));
             LocalProcess leader = leader().orElseThrow();
             long epoch = Report.of(leader).epoch();
+            long began = System.nanoTime();
             try (Crowd crowd = crowd(addresses.get(nodes.indexOf(leader)))) {
-                answers.takeLongestPauseMillis();
                 crowd.start();
                 try {
                     long end = System.nanoTime() + LOAD_MIN.toNanos();
-                    await("enough load", () -> System.nanoTime() - end > 0 && isEnough(crowd), this::useGroup);
+                    await("enough load", () -> System.nanoTime() - end > 0 && isEnough(crowd));
                     restart(nodes.get(nodes.indexOf(leader) == 0 ? 1 : 0), leader);
                 } finally {
                     print("  the crowd: %s", crowd);
                 }
             }
-            long pause = answers.takeLongestPauseMillis();
-            print("  the modest client: %,d commands and queries each, longest pause %d ms", sum, pause);
+            long ended = System.nanoTime();
+            load.stop();
+            load.audit().requireLinearizable();
+            long pause = load.audit().timings().longestPauseNanos(began, ended) / 1_000_000;
+            print("  the modest client: %s, longest pause %d ms", load.audit().summary(), pause);
             require(pause <= PAUSE_MILLIS_MAX, "the modest client waited for " + pause + " ms");
             for (LocalProcess node : nodes) {
                 require(Report.of(node).epoch() == epoch, node.id() + " has seen an election");
@@ -141,22 +149,21 @@ public final class OverloadScenario implements Scenario {
 
         private void restart(LocalProcess follower, LocalProcess leader) throws Exception {
             follower.kill();
-            useGroup();
+            load.awaitNewWriteNanos();
+            load.awaitMore(1); // so the query after that write is answered too
             follower.start();
             long goal = Math.max(
                     Report.of(leader).appliedIndex(), Report.of(follower).appliedIndex() + 10);
-            await(follower.id() + " at index " + goal, () -> hasApplied(List.of(follower), goal), this::useGroup);
+            await(follower.id() + " at index " + goal, () -> hasApplied(List.of(follower), goal));
         }
 
         /** The commands of the crowd add nothing to the sum. */
         private void useGroup() throws Exception {
-            long began = System.nanoTime();
-            long replied = modest.propose(Bytes.ofLong(1)).get().toLong();
-            answers.add(0, began, System.nanoTime());
-            long read = modest.query(Bytes.EMPTY).get().toLong();
-            answers.add(0, began, System.nanoTime());
-            sum++;
-            require(replied == sum && read == sum, "the sum is " + sum + ", not " + replied + " and " + read);
+            Audit audit = load.audit();
+            long write = audit.begin(0, "sum", Kind.COMMAND);
+            audit.answered(write, modest.propose(Bytes.ofLong(1)).get().toLong());
+            long read = audit.begin(0, "sum", Kind.QUERY);
+            audit.answered(read, modest.query(Bytes.EMPTY).get().toLong());
         }
 
         private Optional<LocalProcess> leader() throws IOException {
@@ -186,17 +193,13 @@ public final class OverloadScenario implements Scenario {
             cluster.requireRunning();
         }
 
-        private interface Step {
-            void run() throws Exception;
-        }
-
-        private void await(String what, Callable<Boolean> condition, Step meanwhile) throws Exception {
+        private void await(String what, Callable<Boolean> condition) throws Exception {
             cluster.await(what, () -> {
                 if (condition.call()) {
                     return true;
                 }
                 requireNoFault();
-                meanwhile.run();
+                load.requireNoFailure();
                 return false;
             });
         }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.processes.partitions;
 
+import static io.consenso.tests.processes.cluster.Checks.print;
+
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.partitions.Placement;
@@ -12,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToIntFunction;
 
 /**
@@ -32,16 +33,16 @@ public final class PartitionsScenario implements Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (ZonedNodes nodes = new ZonedNodes(launcher, protocol, data);
-                CountingLoad load = new CountingLoad()) {
+                CountingLoad load = new CountingLoad(nodes)) {
             nodes.want(THREE);
             requireBalanced(nodes.awaitRest(THREE));
             load.start(nodes.clientPort("a"));
             List<CountingLoad.Tally> steps = new ArrayList<>();
-            steps.add(endStep("3 nodes", nodes, load));
+            steps.add(endStep("3 nodes", load));
 
             nodes.want(SIX);
             requireBalanced(nodes.awaitRest(SIX));
-            steps.add(endStep("3 to 6 nodes", nodes, load));
+            steps.add(endStep("3 to 6 nodes", load));
 
             // As in Kubernetes, the signal comes together with the new list.
             List<LocalProcess> leaving = nodes.processes().subList(THREE.size(), SIX.size());
@@ -49,29 +50,25 @@ public final class PartitionsScenario implements Scenario {
             leaving.forEach(LocalProcess::terminate);
             requireBalanced(nodes.awaitRest(THREE));
             nodes.await("the end of the drained nodes", () -> leaving.stream().noneMatch(LocalProcess::isRunning));
-            steps.add(endStep("6 to 3 nodes", nodes, load));
+            steps.add(endStep("6 to 3 nodes", load));
 
             // Commands that are on their way to this node fail.
             nodes.process("c").kill();
-            endStep("a zone is killed", nodes, load);
-            steps.add(endStep("without that zone", nodes, load));
+            endStep("a zone is killed", load);
+            steps.add(endStep("without that zone", load));
 
-            System.out.println("  " + load.requireLinearizable());
+            load.stop();
+            load.audit().requireLinearizable();
+            print("  linearizable: %s", load.audit().summary());
             steps.forEach(PartitionsScenario::requireSmooth);
         }
     }
 
-    private static CountingLoad.Tally endStep(String name, ZonedNodes nodes, CountingLoad load)
-            throws InterruptedException {
-        nodes.await("a write to each partition", load::hasWrittenAll);
-        CountingLoad.Tally tally = load.nextStep();
-        System.out.printf(
-                Locale.ROOT,
-                "  %s: %d answers, %d failures, longest wait %d ms%n",
-                name,
-                tally.answered(),
-                tally.failures().size(),
-                tally.longest().toMillis());
+    private static CountingLoad.Tally endStep(String name, CountingLoad load) throws InterruptedException {
+        CountingLoad.Tally tally = load.endStep();
+        print(
+                "  %s: %d answers, %d failures, longest wait %d ms",
+                name, tally.answered(), tally.failures().size(), tally.longest().toMillis());
         return tally;
     }
 

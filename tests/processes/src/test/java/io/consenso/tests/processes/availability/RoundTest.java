@@ -8,18 +8,24 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.consenso.ConsensusException;
 import io.consenso.GroupCalls;
 import io.consenso.testkit.history.Operation.Kind;
+import io.consenso.tests.processes.load.Audit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Shows that the checks of the load pass for a correct store, and fail for each kind of wrong one. */
 class RoundTest {
     private final Store store = new Store();
-    private final Acknowledgements acknowledgements = new Acknowledgements();
-    private final Round round = new Round(store, acknowledgements);
+    private final Audit audit = new Audit();
+    private final RandomGenerator random = new SplittableRandom(1);
+    private List<GroupCalls> groups = Collections.nCopies(1, null);
+    private final Round round = new Round(store, audit);
 
     /** All writes in their order. It needs no group. */
     private static final class Store implements Lists {
@@ -52,12 +58,12 @@ class RoundTest {
 
     private void steps(Kind kind, int count) throws InterruptedException {
         for (int i = 0; i < count; i++) {
-            round.step(0, null, kind);
+            round.step(0, groups, kind, random);
         }
     }
 
     private int check() throws Exception {
-        return round.check(round.read(null));
+        return round.check(round.read(groups));
     }
 
     private void assertFails(String words) {
@@ -74,7 +80,7 @@ class RoundTest {
         steps(Kind.QUERY, 20);
         steps(Kind.COMMAND, 20);
         assertThat(check()).isZero();
-        assertThat(acknowledgements.count(Long.MIN_VALUE, Long.MAX_VALUE)).isEqualTo(40);
+        assertThat(round.acknowledgedCount()).isEqualTo(40);
     }
 
     @Test
@@ -114,14 +120,15 @@ class RoundTest {
     @Test
     void anAnswerWithoutAMajorityFails() throws Exception {
         round.loseMajority();
-        steps(Kind.QUERY, 1);
-        assertFails("while the majority is lost");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> steps(Kind.QUERY, 1))
+                .withMessageContaining("while the majority is lost");
     }
 
     @Test
     void aRecoveryMayLoseOnlyTheLastWritesThatNotAllHad() throws Exception {
         steps(Kind.COMMAND, 10);
-        round.replicated(round.acknowledged());
+        round.replicated(audit.acknowledged());
         steps(Kind.COMMAND, 10);
         round.loseMajority();
         store.log.subList(10, 20).clear();
@@ -131,30 +138,13 @@ class RoundTest {
     }
 
     @Test
-    void aRecoveryMayNeitherSkipNorReorderWrites() {
-        Audit audit = new Audit(3);
-        audit.answered(audit.begin(0, "a", Kind.COMMAND), 1);
-        audit.answered(audit.begin(0, "b", Kind.COMMAND), 1);
-        audit.answered(audit.begin(0, "b", Kind.COMMAND), 2);
-        Map.of("a later write is not", List.of(1L), "at position 1", List.of(2L, 1L), "never written", List.of(0L))
-                .forEach((words, tokens) -> assertThatIllegalStateException()
-                        .isThrownBy(() -> audit.check(Map.of("b", tokens), Set.of()))
-                        .withMessageContaining(words));
-    }
-
-    @Test
-    void aPauseCountsFromTheBeginningToTheEndOfItsEvent() {
-        acknowledgements.add(0, 0, 100);
-        acknowledgements.add(1, 0, 130);
-        acknowledgements.add(0, 0, 200);
-        assertThat(acknowledgements.longestPauseNanos(90, 210, client -> true)).isEqualTo(70);
-        assertThat(acknowledgements.longestPauseNanos(90, 210, client -> client == 0))
-                .isEqualTo(100);
-        assertThat(acknowledgements.longestPauseNanos(10, 210, client -> true)).isEqualTo(90);
-        assertThat(acknowledgements.longestPauseNanos(150, 500, client -> true)).isEqualTo(300);
-        acknowledgements.add(1, 150, 220);
-        assertThat(acknowledgements.firstBegunSince(1)).hasValue(220);
-        assertThat(acknowledgements.firstBegunSince(151)).isEmpty();
-        assertThat(acknowledgements.firstSince(101)).hasValue(130);
+    void aRecoveryMayHaveEachPartitionAtAMomentOfItsOwn() throws Exception {
+        groups = Collections.nCopies(2, null);
+        steps(Kind.COMMAND, 40);
+        Set<String> second = round.read(groups).get(1).keySet();
+        store.log.removeIf(write -> second.contains(write.getKey()));
+        assertFails("lost: write");
+        round.loseMajority();
+        assertThat(check()).isEqualTo(40 - store.log.size());
     }
 }

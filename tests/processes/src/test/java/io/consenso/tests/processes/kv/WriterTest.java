@@ -5,7 +5,10 @@ package io.consenso.tests.processes.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.consenso.tests.processes.availability.Acknowledgements;
+import io.consenso.tests.processes.cluster.Seed;
+import io.consenso.tests.processes.load.Audit;
+import io.consenso.tests.processes.load.Load;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +27,8 @@ class WriterTest {
     private static final String NOT_LINEARIZABLE = "not linearizable";
 
     private final Store store = new Store();
-    private final Acknowledgements acknowledgements = new Acknowledgements();
-    private final Writer writer = new Writer(0, List.of(() -> store), acknowledgements);
+    private final Audit audit = new Audit();
+    private final Writer writer = new Writer(0, List.of(() -> store), audit);
 
     /** A store without a server. */
     private static final class Store extends Jedis {
@@ -74,17 +77,19 @@ class WriterTest {
 
     private void steps(int count) throws InterruptedException {
         for (int i = 0; i < count; i++) {
-            writer.step();
+            writer.step(Seed.random());
         }
     }
 
     private void assertFails(String words) {
         store.reads = value -> value;
-        assertThatIllegalStateException().isThrownBy(() -> writer.check(store)).withMessageContaining(words);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Writer.check(store, audit))
+                .withMessageContaining(words);
     }
 
     private void assertStepFails(String words) {
-        assertThatIllegalStateException().isThrownBy(writer::step).withMessageContaining(words);
+        assertThatIllegalStateException().isThrownBy(() -> steps(1)).withMessageContaining(words);
     }
 
     @Test
@@ -101,8 +106,8 @@ class WriterTest {
         store.afterAppend = null;
         store.afterIncrement = null;
         steps(299);
-        assertThat(writer.check(store)).isEqualTo(4);
-        assertThat(acknowledgements.count()).isEqualTo(600);
+        Writer.check(store, audit);
+        assertThat(audit.summary()).isEqualTo("600 writes acknowledged, 4 refused, 4 unknown");
     }
 
     @Test
@@ -193,7 +198,12 @@ class WriterTest {
     @Test
     void anErrorThatAllowsNoRetryEndsTheWriterAndFailsTheCheck() {
         store.beforeWrite = new JedisDataException("ERR broken");
-        writer.run();
-        assertFails("ERR broken");
+        try (Load load = new Load((what, condition) -> condition.get(), audit)) {
+            load.start(1, Duration.ZERO, number -> writer).awaitStopped();
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> load.awaitMore(1))
+                    .withMessageContaining("ERR broken");
+            assertThatIllegalStateException().isThrownBy(load::stop).withMessageContaining("ERR broken");
+        }
     }
 }

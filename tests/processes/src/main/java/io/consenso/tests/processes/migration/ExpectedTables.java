@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Knows which jobs the group has acknowledged and not finished, and compares the tables with them. Thread-safe. */
-final class JobAudit {
+final class ExpectedTables {
     private static final String JOB = "job";
     private static final String INDEX = "index";
 
@@ -25,7 +25,7 @@ final class JobAudit {
     private final BitSet open = new BitSet();
 
     /** Expects the {@linkplain #imported imported} jobs with the ids from 1 to this number. */
-    JobAudit(int imported) {
+    ExpectedTables(int imported) {
         open.set(1, imported + 1);
     }
 

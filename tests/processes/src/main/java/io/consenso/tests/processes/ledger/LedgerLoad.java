@@ -20,54 +20,45 @@ import io.consenso.examples.ledger.Ledger.Standing;
 import io.consenso.examples.ledger.Ledger.Statement;
 import io.consenso.examples.ledger.Ledger.Total;
 import io.consenso.examples.ledger.Ledger.Transfer;
+import io.consenso.testkit.history.Operation.Kind;
+import io.consenso.tests.processes.load.Audit;
+import io.consenso.tests.processes.load.Audit.Applied;
+import io.consenso.tests.processes.load.Load;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
  * Uses {@code examples/ledger} and follows its feed with one subscription. Checks that the sum of all accounts never changes,
  * that each transfer is applied at most once and as its reply says, and that the feed equals the statements.
  */
-final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoCloseable {
+final class LedgerLoad extends Load implements Flow.Subscriber<FeedEvent<Booking>> {
     private static final List<String> ACCOUNTS =
             IntStream.range(0, 10).mapToObj(i -> "account-" + i).toList();
     private static final long OPENING_CENTS = 1_000;
     static final String ORDER = "standing";
+    static final String KEY = "ledger";
 
-    private final LedgerNodes nodes;
     private final TypedGroup<Request, Lookup, Answer, Booking> ledger;
     private final long orderMillis;
-    private final AtomicLong notes = new AtomicLong();
-    private final Set<Booking> acknowledged = ConcurrentHashMap.newKeySet();
-    private final Set<String> refused = ConcurrentHashMap.newKeySet();
+    private final List<Booking> openings = new ArrayList<>();
     private final BlockingQueue<Booking> feed = new LinkedBlockingQueue<>();
-    private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
-    private volatile boolean isOver;
 
     /** Opens the accounts, and sets a standing order with this period. */
-    LedgerAudit(LedgerNodes nodes, Duration period) throws ExecutionException, InterruptedException {
-        this.nodes = nodes;
+    LedgerLoad(LedgerNodes nodes, Duration period) throws ExecutionException, InterruptedException {
+        super(nodes::await);
         ledger = nodes.client.typed(SCHEMA);
         orderMillis = period.toMillis();
         for (String account : ACCOUNTS) {
-            acknowledged.addAll(
+            openings.addAll(
                     ledger.propose(new Open(account, OPENING_CENTS)).get().bookings());
         }
         // Without an amount, the order never lacks cover.
@@ -78,36 +69,23 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
     /** Subscribes to the feed, and transfers on this number of threads until {@link #finish}. */
     void start(int writers) {
         ledger.events(EventPosition.FIRST).subscribe(this);
-        for (int i = 0; i < writers; i++) {
-            threads.execute(() -> {
-                try {
-                    while (!isOver) {
-                        transfer();
-                        Thread.sleep(30);
-                    }
-                } catch (InterruptedException | RuntimeException e) {
-                    failures.add(e);
-                }
-            });
-        }
+        start(writers, Duration.ofMillis(30), client -> random -> transfer(client, random));
     }
 
     /** Tries one transfer, which often lacks cover, and checks the sum. */
-    void transfer() throws InterruptedException {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
+    void transfer(int client, RandomGenerator random) throws InterruptedException {
+        long id = audit().begin(client, KEY, Kind.COMMAND);
         int from = random.nextInt(ACCOUNTS.size());
         int to = (from + random.nextInt(1, ACCOUNTS.size())) % ACCOUNTS.size();
-        var transfer =
-                new Transfer(ACCOUNTS.get(from), ACCOUNTS.get(to), random.nextInt(500), "t" + notes.incrementAndGet());
+        var transfer = new Transfer(ACCOUNTS.get(from), ACCOUNTS.get(to), random.nextInt(500), Long.toString(id));
         try {
-            acknowledged.addAll(ledger.propose(transfer).get().bookings());
+            audit().answeredUniquely(
+                            id, ledger.propose(transfer).get().bookings().toString());
         } catch (ExecutionException e) {
             ConsensusException failure = expected(e);
             boolean isRejected = failure instanceof ConsensusException.Rejected;
             require(!isRejected || String.valueOf(failure.getMessage()).contains("too little"), failure.toString());
-            if (isRejected || !failure.mayBeApplied()) {
-                refused.add(transfer.note());
-            }
+            audit().failed(id, failure);
         }
         try {
             long total = ledger.query(new Total()).get().cents();
@@ -124,63 +102,44 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
         throw new IllegalStateException(e);
     }
 
-    /** Waits until this number of further transfers is acknowledged. */
-    void awaitTransfers(int count) throws Exception {
-        int goal = acknowledged.size() + count;
-        nodes.await("more transfers", () -> {
-            requireNoFailure();
-            return acknowledged.size() >= goal;
-        });
-    }
-
-    private void requireNoFailure() {
-        if (!failures.isEmpty()) {
-            throw new IllegalStateException(failures.element());
-        }
-    }
-
     /** Ends the transfers, and compares replies, feed and statements. */
     void finish() throws Exception {
-        isOver = true;
-        threads.shutdown();
-        require(threads.awaitTermination(2, TimeUnit.MINUTES), "a transfer does not end");
+        stop();
         // This fails if the timer was lost.
         ledger.propose(new Cancel(ORDER)).get();
         Booking last = ledger.propose(new Open("last", 0)).get().bookings().get(0);
-        nodes.await("the end of the feed", () -> {
-            requireNoFailure();
-            return feed.contains(last);
-        });
+        openings.add(last);
+        await("the end of the feed", () -> feed.contains(last));
         List<Booking> bookings = List.copyOf(feed);
-        requireEachOnce(bookings, acknowledged, refused, orderMillis);
+        requireEachOnce(bookings, openings, audit(), orderMillis);
         for (String account : ACCOUNTS) {
             requireStatement(account, bookings);
         }
-        print(
-                "  %d bookings in the feed and in the statements, each once; %d transfers refused",
-                bookings.size(), refused.size());
+        print("  %d bookings in the feed and in the statements, each once; %s", bookings.size(), audit().summary());
     }
 
-    /** Checks the feed against the acknowledged bookings, the notes of refused transfers, and the standing order. */
-    static void requireEachOnce(
-            List<Booking> bookings, Set<Booking> acknowledged, Set<String> refused, long orderMillis) {
-        require(new HashSet<>(bookings).containsAll(acknowledged), "an acknowledged transfer is not in the feed");
-        Set<Transfer> seen = new HashSet<>();
+    /** Checks the feed against the acknowledged openings, the transfers, and the standing order. */
+    static void requireEachOnce(List<Booking> bookings, List<Booking> openings, Audit audit, long orderMillis) {
+        List<Booking> opened = new ArrayList<>();
+        List<Applied> transfers = new ArrayList<>();
         long number = 0;
         long dueMillis = 0;
         for (Booking booking : bookings) {
             require(booking.number() == ++number, "the feed has " + booking + " as event " + number);
-            require(!refused.contains(booking.transfer().note()), "a refused transfer was applied: " + booking);
             if (booking.transfer().note().equals(ORDER)) {
                 require(booking.timeMillis() >= dueMillis, "the standing order ran early or twice: " + booking);
                 dueMillis = booking.timeMillis() + orderMillis;
-            } else {
-                require(seen.add(booking.transfer()), "a transfer was applied twice: " + booking);
+            } else if (booking.transfer().from().isEmpty()) {
                 // The accounts are opened before the order is set, and after it is cancelled.
-                boolean isOpening = booking.transfer().from().isEmpty();
-                require(isOpening || booking.timeMillis() < dueMillis, "the standing order is late at " + booking);
+                opened.add(booking);
+            } else {
+                require(booking.timeMillis() < dueMillis, "the standing order is late at " + booking);
+                long token = Long.parseLong(booking.transfer().note());
+                transfers.add(new Applied(KEY, token, List.of(booking).toString()));
             }
         }
+        require(opened.equals(openings), "the feed opens " + opened + " instead of " + openings);
+        audit.requireEachOnce(transfers);
     }
 
     private void requireStatement(String account, List<Booking> bookings)
@@ -217,16 +176,11 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
 
     @Override
     public void onError(Throwable failure) {
-        failures.add(failure);
+        fail(failure);
     }
 
     @Override
     public void onComplete() {
-        failures.add(new IllegalStateException("the feed has ended"));
-    }
-
-    @Override
-    public void close() {
-        threads.shutdownNow();
+        fail(new IllegalStateException("the feed has ended"));
     }
 }

@@ -4,6 +4,8 @@ package io.consenso.tests.processes.jobs;
 
 import static io.consenso.tests.processes.cluster.Checks.require;
 
+import io.consenso.tests.processes.load.Audit;
+import io.consenso.tests.processes.load.Audit.Applied;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Records what the service has acknowledged and delivered, and compares that with its last state. Thread-safe. */
-final class QueueAudit {
-    private final Map<Long, String> payloads = new HashMap<>();
+/** Records how jobs were claimed, ended and delivered, and compares that with the last state. Thread-safe. */
+final class JobOutcomes {
+    static final String KEY = "jobs";
+
+    private final Audit audit;
     private final Set<String> claims = new HashSet<>();
     private final Map<Long, SeenJob> ended = new HashMap<>();
     private final Map<Long, Delivery> deliveries = new HashMap<>();
@@ -22,8 +26,9 @@ final class QueueAudit {
 
     private record Delivery(String position, SeenJob job) {}
 
-    synchronized void enqueued(long id, String payload) {
-        note(payloads.put(id, payload) == null, "two jobs got the id " + id);
+    /** @param audit has a write for each job, whose token is the payload and whose reply is the id */
+    JobOutcomes(Audit audit) {
+        this.audit = audit;
     }
 
     synchronized void claimed(SeenJob job) {
@@ -55,7 +60,7 @@ final class QueueAudit {
     }
 
     synchronized int openJobs() {
-        return payloads.size() - ended.size();
+        return audit.acknowledgedCount() - ended.size();
     }
 
     synchronized List<SeenJob> undelivered() {
@@ -71,20 +76,20 @@ final class QueueAudit {
     /** Requires that these are exactly the acknowledged jobs, with their acknowledged and delivered outcomes. */
     synchronized void requireExactly(List<SeenJob> stored) {
         requireNoViolation();
-        Map<Long, String> missing = new HashMap<>(payloads);
+        audit.requireEachOnce(stored.stream()
+                .map(job -> new Applied(KEY, Long.parseLong(job.payload()), Long.toString(job.id())))
+                .toList());
         for (SeenJob job : stored) {
-            require(missing.remove(job.id(), job.payload()), "nobody has enqueued " + job);
             require(job.equals(ended.get(job.id())), job + " was acknowledged as " + ended.get(job.id()));
             Delivery delivery = deliveries.get(job.id());
             boolean isRight =
                     job.state().equals("DONE") ? delivery != null && delivery.job.equals(job) : delivery == null;
             require(isRight, "the outbox has delivered " + job + " as " + delivery);
         }
-        require(missing.isEmpty(), "jobs are lost: " + missing.keySet());
     }
 
     synchronized String summary() {
-        return payloads.size() + " jobs, " + claims.size() + " claims, " + deliveries.size() + " deliveries and "
-                + repeatedDeliveries + " repeated ones";
+        return audit.acknowledgedCount() + " jobs, " + claims.size() + " claims, " + deliveries.size()
+                + " deliveries and " + repeatedDeliveries + " repeated ones";
     }
 }
