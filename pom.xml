@@ -31,6 +31,7 @@
     <url>${consenso.url}</url>
   </scm>
 
+  <!-- What ./mvnw verify builds. The profile "all" adds the other examples, the lab, and the tests that need them. -->
   <modules>
     <module>bom</module>
     <module>consensus-api</module>
@@ -56,13 +57,6 @@
     <module>integrations/shedlock</module>
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot-starter</module>
-    <module>examples/spring</module>
-    <module>examples/jobs</module>
-    <module>examples/etcd-server</module>
-    <module>tests/manual</module>
-    <module>tests/processes</module>
-    <module>lab</module>
-    <module>tests/compatibility</module>
   </modules>
 
   <properties>
@@ -78,7 +72,13 @@
     <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU.
          Huge pages save page faults; only Linux knows that option. -->
     <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm>
-    <consenso.seeds.percent>100</consenso.seeds.percent>
+    <!-- By default, a build runs the short tests. The profiles "remaining-tests" and "named-tests" change these. -->
+    <surefire.includes>**/*Test.java,**/*Properties.java</surefire.includes>
+    <excludedGroups>slow,process,long</excludedGroups>
+    <consenso.seeds.percent>10</consenso.seeds.percent>
+    <consenso.engines>first</consenso.engines>
+    <!-- The tests that ./mvnw verify leaves to .ci/run. The modules of the profile "all" leave it all their tests. -->
+    <remaining.tags>slow,process,engines</remaining.tags>
     <!-- -Djacoco.skip=false writes reports of the coverage to target/site/jacoco. -->
     <jacoco.skip>true</jacoco.skip>
     <!-- A run of all tests prints what fails. The rest is in target/surefire-reports. -->
@@ -341,6 +341,8 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <configuration>
+            <!-- Modules depend on jars of tests, so these must exist even if maven.test.skip leaves them empty. -->
+            <skip>false</skip>
             <archive>
               <manifest>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
@@ -511,16 +513,13 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>@{argLine} ${test.jvm} -Dio.netty.leakDetection.level=paranoid</argLine>
-          <includes>
-            <include>**/*Test.java</include>
-            <include>**/*Properties.java</include>
-          </includes>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
             <!-- Every build runs the same trials. lab/long-check and lab/simulate draw new seeds. -->
             <consenso.seed.default>1</consenso.seed.default>
             <consenso.seeds.percent>${consenso.seeds.percent}</consenso.seeds.percent>
+            <consenso.engines>${consenso.engines}</consenso.engines>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -618,29 +617,76 @@
       </modules>
     </profile>
     <profile>
-      <!-- -Dquick: compile and test, nothing else. -->
+      <!-- -Dall: all modules. Maven has no "or" for conditions, so the next two profiles repeat the list. -->
+      <id>all</id>
+      <activation>
+        <property>
+          <name>all</name>
+        </property>
+      </activation>
+      <modules>
+        <module>examples/spring</module>
+        <module>examples/jobs</module>
+        <module>examples/etcd-server</module>
+        <module>tests/manual</module>
+        <module>tests/processes</module>
+        <module>lab</module>
+        <module>tests/compatibility</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- -Dquick: for scripts and for -pl. Builds the executable jars, but none of sources, and checks no dependencies. -->
       <id>quick</id>
       <activation>
         <property>
           <name>quick</name>
         </property>
       </activation>
+      <modules>
+        <module>examples/spring</module>
+        <module>examples/jobs</module>
+        <module>examples/etcd-server</module>
+        <module>tests/manual</module>
+        <module>tests/processes</module>
+        <module>lab</module>
+        <module>tests/compatibility</module>
+      </modules>
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <maven.source.skip>true</maven.source.skip>
       </properties>
     </profile>
     <profile>
-      <!-- Leaves out most seeds, and the tags "process" (see .ci/run) and "long". Tests that -Dtest names run whole. -->
-      <id>short-tests</id>
+      <!-- The tests that -Dtest names run whole, whatever their module and their tags. -->
+      <id>named-tests</id>
       <activation>
         <property>
-          <name>!test</name>
+          <name>test</name>
         </property>
       </activation>
+      <modules>
+        <module>examples/spring</module>
+        <module>examples/jobs</module>
+        <module>examples/etcd-server</module>
+        <module>tests/manual</module>
+        <module>tests/processes</module>
+        <module>lab</module>
+        <module>tests/compatibility</module>
+      </modules>
       <properties>
-        <excludedGroups>long,process</excludedGroups>
-        <consenso.seeds.percent>10</consenso.seeds.percent>
+        <excludedGroups/>
+        <consenso.seeds.percent>100</consenso.seeds.percent>
+        <consenso.engines>both</consenso.engines>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/run, with -Dall: the tests that ./mvnw verify has left out, except the long ones. -->
+      <id>remaining-tests</id>
+      <properties>
+        <groups>${remaining.tags}</groups>
+        <excludedGroups>long</excludedGroups>
+        <consenso.engines>second</consenso.engines>
+        <surefire.reportNameSuffix>remaining</surefire.reportNameSuffix>
       </properties>
     </profile>
     <profile>
@@ -760,13 +806,6 @@
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <!-- Modules depend on jars of tests, so these must exist, even if they are empty. -->
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <skip>false</skip>
-            </configuration>
-          </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>

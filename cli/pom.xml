@@ -16,8 +16,8 @@
   <properties>
     <!-- The examples wait for this module, and its tests with processes mostly wait too. -->
     <forkCount>2</forkCount>
-    <!-- The scripts of the other modules do not wait for the jar with all dependencies. -->
-    <cli.shade.skip>false</cli.shade.skip>
+    <!-- No test needs the jar with all dependencies. -->
+    <cli.shade.skip>true</cli.shade.skip>
   </properties>
 
   <dependencies>
@@ -91,4 +91,31 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Like the other executable jars, this one is built with -Dquick. -->
+      <id>runnable-jar</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <cli.shade.skip>false</cli.shade.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The command that installs Consenso builds it too. -->
+      <id>installation</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <cli.shade.skip>false</cli.shade.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -15,6 +15,7 @@
   <description>Simulations, planted bugs and measurements; not published</description>
 
   <properties>
+    <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <!-- No other module is built at the same time. -->

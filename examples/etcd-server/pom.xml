@@ -15,6 +15,7 @@
   <description>A server for the clients of etcd, such as Kubernetes; not published</description>
 
   <properties>
+    <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>

@@ -16,6 +16,7 @@
   <description>A job queue with a REST API, an outbox and an event stream; not published</description>
 
   <properties>
+    <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>

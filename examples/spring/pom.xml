@@ -16,6 +16,7 @@
   <description>A service with a scheduled job, a lock and a replicated state; not published</description>
 
   <properties>
+    <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>

@@ -12,7 +12,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {chromium} from 'playwright-core';
 import {createClient, createCluster} from 'redis';
 
-const [kv, executablePath] = process.argv.slice(2);
+const [kv, executablePath, option] = process.argv.slice(2);
 
 const isFree = port => new Promise(resolve => {
   const probe = createServer().on('error', () => resolve(false));
@@ -178,14 +178,16 @@ try {
   });
   console.log('PASS the page, node-redis and the metrics of kv up');
 
-  await withUp(browser, ['--partitions', 12], async (page, url) => {
-    const keys = Array.from({length: 50}, (_, number) => `key${number}`);
-    await useCluster(port, cluster => Promise.all(keys.map(key => cluster.set(key, key))));
-    await page.goto(url);
-    await usePartitions(page);
-    await useCluster(port + 3, async cluster => assert.deepEqual(await Promise.all(keys.map(key => cluster.get(key))), keys));
-  });
-  console.log('PASS the page and node-redis with partitions');
+  if (option !== '--short') {
+    await withUp(browser, ['--partitions', 12], async (page, url) => {
+      const keys = Array.from({length: 50}, (_, number) => `key${number}`);
+      await useCluster(port, cluster => Promise.all(keys.map(key => cluster.set(key, key))));
+      await page.goto(url);
+      await usePartitions(page);
+      await useCluster(port + 3, async cluster => assert.deepEqual(await Promise.all(keys.map(key => cluster.get(key))), keys));
+    });
+    console.log('PASS the page and node-redis with partitions');
+  }
 } finally {
   await browser.close();
 }

@@ -188,6 +188,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void damageOfASharedPartMovesAllGroups() throws IOException {
         store("orders", THREE);
         store("stock", THREE);

@@ -106,6 +106,7 @@ class PartitionsBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void aMissingPartitionAndALaterVersionAreNamed() throws IOException {
         Files.write(file, Arrays.copyOf(sample, starts[2]));
         assertThat(nodes.run(1, "verify-backup DIR/file"))

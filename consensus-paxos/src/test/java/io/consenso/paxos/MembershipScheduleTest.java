@@ -8,6 +8,7 @@ import io.consenso.testkit.engine.RandomSchedule;
 import io.consenso.testkit.trial.Seeds;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes the members at random while messages are lost and replicas crash, and checks all invariants. */
@@ -16,6 +17,7 @@ class MembershipScheduleTest {
     private static final long COUNT = Long.getLong("schedule.count", Seeds.share(100));
 
     @Test
+    @Tag("slow")
     void randomChangesOfTheMembersAreSafeAndComplete() {
         LongStream.range(FIRST, FIRST + COUNT).forEach(seed -> run(seed, false));
     }

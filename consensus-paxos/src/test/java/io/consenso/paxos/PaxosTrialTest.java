@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests Multi-Paxos with all faults and checks its invariants. */
+@Tag("slow")
 final class PaxosTrialTest extends TrialContract {
     @Override
     protected TestedEngine<?> engine() {

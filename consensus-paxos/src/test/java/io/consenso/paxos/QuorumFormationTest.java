@@ -13,6 +13,7 @@ import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QuorumFormationTest {
@@ -92,6 +93,7 @@ class QuorumFormationTest {
      * not elect a leader with the vote of the empty disk.
      */
     @Test
+    @Tag("slow")
     void aReplacedStorageDoesNotVoteWhileAllThatHoldAWriteMayBeDown() {
         var simulation = new Simulation(1);
         SimulatedCluster<JournalMachine> cluster = SimulatedCluster.of(

@@ -14,9 +14,11 @@ import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests Raft with all faults and checks its invariants. */
+@Tag("slow")
 final class RaftTrialTest extends TrialContract {
     @Override
     protected TestedEngine<?> engine() {

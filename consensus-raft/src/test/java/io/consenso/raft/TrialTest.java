@@ -44,6 +44,7 @@ final class TrialTest {
 
     /** The state machine loses its state only when it restores a snapshot, so a few faults are needed. */
     @Test
+    @Tag("slow")
     void aFailureIsReportedShrunkAndDrawn() throws IOException {
         Trial<Forgetful> trial = Trial.of(Raft.engine(), Forgetful::new)
                 .workload((random, client) -> Workload.Request.command("", Bytes.ofUtf8("add s " + random.nextInt(5))));

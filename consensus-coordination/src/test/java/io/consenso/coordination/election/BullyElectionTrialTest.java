@@ -10,9 +10,11 @@ import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bully election with crashes, restarts and resignations at any moment, and delays within the bound. */
+@Tag("slow")
 class BullyElectionTrialTest {
     private static final long SEEDS = Long.getLong("consenso.seeds", Seeds.share(1_500));
 

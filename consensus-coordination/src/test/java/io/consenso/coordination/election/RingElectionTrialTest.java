@@ -8,9 +8,11 @@ import io.consenso.PeerId;
 import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ring election with crashes, restarts and resignations at any moment, and delays within the bound. */
+@Tag("slow")
 class RingElectionTrialTest {
     private static final long SEEDS = Long.getLong("consenso.seeds", Seeds.share(2_500));
 

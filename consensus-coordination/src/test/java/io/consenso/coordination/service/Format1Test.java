@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -119,6 +120,7 @@ class Format1Test {
     /** A remote copy has no sessions. It may have any earlier state, and may ask a replica that has just restarted. */
     @ParameterizedTest
     @MethodSource("runs")
+    @Tag("slow")
     void changesBringARemoteCopyToTheSameState(Format1Run run) throws IOException {
         CoordinationMachine machine = new CoordinationMachine();
         List<Bytes> earlier = new ArrayList<>();

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ final class FullVolumeTest {
     /** The last record may be too large to be written again. */
     @ParameterizedTest
     @ValueSource(ints = {100, 2 << 20})
+    @Tag("slow")
     void startsAgainAndAgainAndContinuesWhenSpaceReturns(int lastBytes) throws IOException {
         try (RocksStorage storage = open()) {
             append(storage, 10, 100);

@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -92,6 +93,7 @@ final class LocaleTest {
     @ParameterizedTest
     @CsvSource({"fce074c0, UTF-8", "fce074c0, TIS-620", "f99a2ee3, UTF-8", "f99a2ee3, TIS-620"})
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void opensWhatAReleasedBuildWroteInOtherLocales(String build, Charset names) throws IOException {
         unpack(build, names);
         try (RocksStorage storage = RocksStorage.open(directory, SELF, CrashImage.LARGE)) {

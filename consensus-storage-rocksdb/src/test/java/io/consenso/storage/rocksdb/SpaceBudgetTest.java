@@ -201,6 +201,7 @@ final class SpaceBudgetTest {
 
     /** Only the storage asks for snapshots. Entries of four groups alternate, so no table can be dropped whole. */
     @Test
+    @Tag("slow")
     void writesSeveralTimesItsVolumeAndKeepsHalfOfTheReserve() throws IOException {
         try (RocksStorage storage = open(VOLUME, OPTIONS)) {
             for (int i = 0; i < 3 * VOLUME / (200 * KIB); i++) {

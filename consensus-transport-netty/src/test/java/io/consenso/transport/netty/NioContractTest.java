@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the contract with NIO, which is used where native epoll does not load. */
+@Tag("slow")
 class NioContractTest extends NettyTransportContractTest {
     @Override
     protected Map<PeerId, Transport> create(List<PeerId> ids) throws IOException {

@@ -6,7 +6,9 @@ import io.consenso.Bytes;
 import io.consenso.StateMachine;
 import io.consenso.testkit.StateMachineContract;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class BankContractTest extends StateMachineContract {
     @Override
     protected StateMachine stateMachine() {

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.raft.Raft;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialFailure;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CarelessBankTest {
     @Test
     void aClockReadShowsAsReplicasThatDiffer() {

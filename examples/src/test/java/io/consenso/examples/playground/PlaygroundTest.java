@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class PlaygroundTest {
     /** Lists the result of each algorithm with its default options, in the simulator and on sockets. */
     private static final Map<String, String> OUTCOMES = Map.ofEntries(

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The nodes are simulated, and stand still while the real server reads them. Each partition has one copy. */
@@ -102,6 +103,7 @@ class PartitionMetricsTest {
     }
 
     @Test
+    @Tag("slow")
     void theMetersFollowTheCopiesAndANodeStaysReadyWhileTheyMove() {
         Running a = start("a");
         assertThat(get(a, "/ready")).startsWith("503 the partitions are not founded");

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShedLockMachineTest {
@@ -113,6 +114,7 @@ class ShedLockMachineTest {
     }
 
     @Test
+    @Tag("slow")
     void aFullGroupRefusesNewNamesUntilALockEnds() throws IOException {
         for (int i = 0; i < ShedLockMachine.LOCKS_MAX; i++) {
             assertThat(lock(100, "job" + i, A, 50 + i)).isEqualTo(DONE);

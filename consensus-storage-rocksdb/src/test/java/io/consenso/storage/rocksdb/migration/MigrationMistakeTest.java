@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ final class MigrationMistakeTest {
     /** For example, the volume with the snapshots is not mounted yet, or they were not copied. */
     @ParameterizedTest
     @ValueSource(strings = {"snapshots", "snapshots/1-long", ONLY_SNAPSHOT})
+    @Tag("slow")
     void opensWholeWhenMissingSnapshotsAreBack(String missing, @TempDir Path elsewhere) throws IOException {
         Path home = directory.resolve(missing);
         Path away = Files.move(home, elsewhere.resolve("away"));

@@ -21,6 +21,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class TablesModelTest {
     }
 
     @Test
+    @Tag("slow")
     void tablesAndIndexesAgreeWithSortedMaps() throws IOException {
         for (int seed = 1; seed <= Seeds.share(Integer.getInteger("consenso.seeds", 10)); seed++) {
             random = new SplittableRandom(seed);

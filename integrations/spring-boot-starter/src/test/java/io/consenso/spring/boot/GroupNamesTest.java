@@ -25,6 +25,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 
 /** Tests groups of the application that have the names of the starter's groups. */
+@Tag("slow")
 class GroupNamesTest {
     @RegisterExtension
     final Apps apps = new Apps();

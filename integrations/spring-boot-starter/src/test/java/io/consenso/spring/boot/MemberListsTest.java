@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.springframework.core.io.ByteArrayResource;
 
 /** Gives lists of members to Boot's own readers of files and variables. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class MemberListsTest {
     private static final List<String> KEYS = List.of("consenso.members", "consenso.autopilot.members");
     private static final Set<PeerId> ALL = Set.of(PeerId.of("a"), PeerId.of("b"), PeerId.of("c"));

@@ -32,6 +32,7 @@ import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /** Tests that a setting works or is named, and that the settings of other programs do no harm. */
+@Tag("slow")
 class MistakenSettingsTest {
     private static final String MEMBER = "consenso: {id: a, members: 'a=" + Apps.address() + "', data: /data/a}";
 

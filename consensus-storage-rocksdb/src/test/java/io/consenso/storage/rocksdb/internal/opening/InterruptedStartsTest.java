@@ -28,6 +28,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Each completed start must find what the one before has found and acknowledged, and may add only the write that was
  * interrupted since. {@code -Dconsenso.seeds=N} runs more seeds, and {@code -Dconsenso.seed=S} runs one seed.
  */
+@Tag("slow")
 final class InterruptedStartsTest {
     private static final long FIRST = Long.getLong("consenso.seed", 1);
     private static final int RUNS =

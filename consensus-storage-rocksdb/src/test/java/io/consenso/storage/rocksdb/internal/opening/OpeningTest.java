@@ -97,6 +97,7 @@ final class OpeningTest {
     }
 
     @Test
+    @Tag("slow")
     void refusesASecondOpenInAnotherProcess() throws Exception {
         try (RocksStorage storage = RocksStorage.open(directory, SELF)) {
             assertThat(storage.incarnation()).isEqualTo(1);

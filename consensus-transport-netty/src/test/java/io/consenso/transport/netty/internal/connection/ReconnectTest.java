@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -273,6 +274,7 @@ class ReconnectTest {
     }
 
     @Test
+    @Tag("slow")
     void aLookupThatNeverReturnsIsRepeated() throws IOException {
         AtomicInteger lookups = new AtomicInteger();
         Resolver hangsTwice = name -> {

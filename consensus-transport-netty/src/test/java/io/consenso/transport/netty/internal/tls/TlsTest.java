@@ -115,6 +115,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aCertificateOfAnotherAuthorityIsRefusedUntilItIsReplaced() throws Exception {
         start(A, write("a", certificate("member:a").buildIssuedBy(authority("theirs"))));
         start(B);
@@ -241,6 +242,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void anAdministratorIsDisconnectedWhenItsAuthorityIsRemoved() throws Exception {
         X509Bundle former = authority("former");
         TlsOptions files = issue("a", "member:a");
@@ -269,6 +271,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void filesThatDoNotFitLeaveThePreviousOnesInUse() throws Exception {
         start(A);
         Path other = Files.writeString(directory.resolve("key"), authority.getPrivateKeyPEM());

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -137,6 +138,7 @@ class ChangeFeedTest extends NotesTest {
     }
 
     @Test
+    @Tag("slow")
     void aRemoteSubscriberThatIsPagesBehindGetsEachEventOnceFromAnyMember() {
         PeerId leader = start(3, 1);
         List<String> texts = numbers(0, 45).stream()

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTimerTest extends NotesTest {
@@ -101,6 +102,7 @@ class LeaseTimerTest extends NotesTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaseEndsThoughLeadersChangeFasterThanItLasts() {
         for (boolean isBusy : List.of(false, true)) {
             PeerId leader = startWithLeases(3);
@@ -128,6 +130,7 @@ class LeaseTimerTest extends NotesTest {
     }
 
     @Test
+    @Tag("slow")
     void aGroupWakesEverMoreRarelyForALeaseAfterAChangeOfLeader() {
         PeerId leader = startWithLeases(3);
         execute(leader, "lease 1000000 a note a");
@@ -221,6 +224,7 @@ class LeaseTimerTest extends NotesTest {
     }
 
     @Test
+    @Tag("slow")
     void aRenewalThatRacesWithTheEndIsNeverFollowedByIt() {
         for (int earlier = 0; earlier <= 80; earlier += 10) {
             PeerId leader = startWithLeases(3);

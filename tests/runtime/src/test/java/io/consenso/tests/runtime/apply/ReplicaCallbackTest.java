@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests application code that blocks or throws. No heartbeat, timer, write or other request may wait for it. */
@@ -166,6 +167,7 @@ class ReplicaCallbackTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aStateMachineThatHangsDelaysOnlyTheAnswersOfItsReplica() {
         options.requestTimeout(TIMEOUT);
         for (boolean onLeader : new boolean[] {true, false}) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -230,6 +231,7 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
     }
 
     @Test
+    @Tag("slow")
     void whatADecisionMakesTooLongForOneEntryGoesIntoTheNext() {
         decisionLength = 300_000;
         PeerId leader = start(3, 1);

@@ -9,6 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimerTest extends NotesTest {
@@ -105,6 +106,7 @@ class TimerTest extends NotesTest {
     }
 
     @Test
+    @Tag("slow")
     void theTimersOfAGroupAreLimited() {
         PeerId leader = start(1, 1);
         String command = "x".repeat(1_000_000);

@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the autopilot founds a group, and when it must not. */
@@ -98,6 +99,7 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void aFounderKeepsItsFoundersAcrossARestart() {
         piloted(5, 1, 1, 2, 3);
         keepFounding(n(3)::equals);
@@ -140,6 +142,7 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void aBoundFounderHelpsNoSecondGroup() {
         onlyTheFirstIsAMember();
         run(3_000);

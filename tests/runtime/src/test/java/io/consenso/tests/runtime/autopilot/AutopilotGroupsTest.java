@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes with several groups, each with its own autopilot. */
@@ -39,6 +40,7 @@ class AutopilotGroupsTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void aGroupThatAnUpgradeAddsIsFoundedByTheLastProcess() {
         formed(3, 1, 2, 3);
         SimulatedCluster<HookedMachine> added = further("added");
@@ -55,6 +57,7 @@ class AutopilotGroupsTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutPermissionTheFirstUpgradedProcessSaysWhatIsMissing() {
         formed(3, 1, 2, 3);
         furtherOptions = furtherOptions.withMayFound(false);
@@ -89,6 +92,7 @@ class AutopilotGroupsTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void allGroupsTogetherWaitNoLongerThanOne() {
         List<SimulatedCluster<?>> groups = threeGroups();
         cluster.crash(n(2));

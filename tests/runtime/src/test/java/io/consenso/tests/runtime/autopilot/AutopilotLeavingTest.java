@@ -12,11 +12,13 @@ import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the group outlives processes that are stopped as soon as they are not wanted, as in a StatefulSet. */
 class AutopilotLeavingTest extends PilotedTest {
     @Test
+    @Tag("slow")
     void shrinksWhileAWantedMemberIsDown() {
         for (int leader : new int[] {1, 5}) {
             formed(5, 1, 2, 3, 4, 5);
@@ -30,6 +32,7 @@ class AutopilotLeavingTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void shrinksWhileAWantedMemberCatchesUp() {
         formed(5, 1, 2, 3, 4, 5);
         cluster.await(cluster.transferLeadership(leader(), n(1)), SOON);

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the autopilot outlives errors, and that it ends when it is told to. */
@@ -170,6 +171,7 @@ class AutopilotLifecycleTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void closeEndsWhenTheReplicaIsClosedMeanwhile() {
         for (long seed = 1; seed <= 4; seed++) {
             PeerId peer = unwantedWithoutMajority(seed);

@@ -11,6 +11,7 @@ import io.consenso.client.ClientOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ class AutopilotMoveTest extends PilotedTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("slow")
     void aMoveWaitsOnlyForTheListAndHoldsUpNoCommand(int leader) {
         options.servesClients(true);
         formed(4, 1, 2, 3);

@@ -69,6 +69,7 @@ class AutopilotRepairTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void aMemberThatHasMissedItsRemovalDoesNotSayThatTheMajorityIsLost() {
         formed(3, 1, 2, 3);
         cluster.crash(n(3));
@@ -98,6 +99,7 @@ class AutopilotRepairTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void aRefusedStepDoesNotKeepItFromTheNextOne() {
         piloted(4, 1, 2, 3, 4);
         cluster.options(peer ->
@@ -114,6 +116,7 @@ class AutopilotRepairTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void replacesTwoDisksBesideTwoWitnesses() {
         piloted(5, 1, 1, 2, 3, 4, 5);
         cluster.witnesses(n(4), n(5));
@@ -182,6 +185,7 @@ class AutopilotRepairTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void addsTheOthersAfterOneReplicaHasContinuedAlone() {
         formed(5, 1, 2, 3, 4, 5);
         run(1_000);
@@ -217,6 +221,7 @@ class AutopilotRepairTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void replacesADiskOnlyIfFixedQuorumsFitOneVoterLess() {
         for (int election : new int[] {4, 5}) {
             piloted(5, 1, 1, 2, 3, 4, 5);

@@ -208,6 +208,7 @@ class AutopilotRestingTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void noticesASilentPeerAndItsReturn() {
         resting(3);
         PeerId leader = leader();

@@ -12,11 +12,13 @@ import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the autopilot changes the members of a group, and when it waits. */
 class AutopilotSteeringTest extends PilotedTest {
     @Test
+    @Tag("slow")
     void growsAndShrinksOneVoterAtATime() {
         formed(5, 1, 2, 3);
         want(1, 2, 3, 4, 5);
@@ -35,6 +37,7 @@ class AutopilotSteeringTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void movesToOtherProcesses() {
         formed(6, 1, 2, 3);
         want(4, 5, 6);
@@ -104,6 +107,7 @@ class AutopilotSteeringTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void anUnwantedMemberThatRestartsStaysUntilItHasASuccessor() {
         formed(4, 1, 2, 3);
         want(1, 2, 4);
@@ -215,6 +219,7 @@ class AutopilotSteeringTest extends PilotedTest {
     }
 
     @Test
+    @Tag("slow")
     void unwantedMembersLeaveBeforeTheyStop() {
         formed(5, 1, 2, 3, 4, 5);
         cluster.await(cluster.transferLeadership(leader(), n(5)), SOON);

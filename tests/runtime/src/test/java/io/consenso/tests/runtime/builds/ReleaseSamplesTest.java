@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests {@link ReleaseSamples}. Never edit or replace the committed samples: users have files of their format. */
+@Tag("slow")
 class ReleaseSamplesTest {
     private static final Path COMMITTED = Path.of("src", "test", "samples");
 

@@ -73,6 +73,7 @@ class StateMachineDriverTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void anUpgradeReplaysTheLogAndRaisesTheVersion(Home home) {
         try (var first = start(home)) {
             first.propose(Wallets.deposit("ann", 1));

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests {@link Trial#ofUpgrade}, and the versions in a trial of one build. */
+@Tag("slow")
 class UpgradeTrialTest {
     private static final int SEEDS = 3;
     private static final String OLD_LIBRARY = "runs that end because versionRaised needs a newer library";

@@ -182,6 +182,7 @@ class DirectoryDamageTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void damageAtAStartIsRepairedAndOnlyDamagedFilesAreFetched() throws IOException {
         PeerId leader = start(3);
         PeerId follower = leaveBehind(leader, 81);

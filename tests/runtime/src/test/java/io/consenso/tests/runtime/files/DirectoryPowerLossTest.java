@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -47,6 +48,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void aCaptureSurvivesAPowerFailureAtEachStep() throws IOException {
         int step = 0;
         while (captureWithPowerFailureAt(step)) {
@@ -83,6 +85,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void aFetchAndItsInstallationSurviveAPowerFailureAtEachStep() throws IOException {
         int step = 0;
         while (fetchWithPowerFailureAt(step)) {

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a state in files is opened, captured, transferred and backed up. */
@@ -339,6 +340,7 @@ class DirectorySnapshotTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestartedFetchSkipsWhatItHasEvenOfAnOlderSnapshot() throws IOException {
         PeerId leader = start(3);
         PeerId follower = leaveBehind(leader, 80);
@@ -376,6 +378,7 @@ class DirectorySnapshotTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void aFetchSkipsTheFilesOfTheOwnSnapshot() throws IOException {
         PeerId leader = start(3);
         restart(leaveBehind(leader, 80));
@@ -390,6 +393,7 @@ class DirectorySnapshotTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeDirectoryIsNotReplacedWhileItIsFetched() throws IOException {
         options.largeSnapshotBytes(1_000).catchUpBytesMax(5_000);
         PeerId leader = start(3);

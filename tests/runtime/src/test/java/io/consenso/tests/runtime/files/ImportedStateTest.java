@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the first load of a group. */
@@ -91,6 +92,7 @@ class ImportedStateTest extends ClusterTest<ImportedStateTest.Words> {
 
     /** The second member fetches the stream, and the third a directory. */
     @Test
+    @Tag("slow")
     void importedRowsAndTheirIndexReachThreeMembers() {
         prepare(3, 1);
         PeerId first = cluster.peer(1);

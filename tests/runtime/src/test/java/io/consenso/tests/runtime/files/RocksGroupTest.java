@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests groups whose state is in RocksDB, with timers and a feed. */
@@ -182,6 +183,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     }
 
     @Test
+    @Tag("slow")
     void aRestoredGroupPassesRowsTimersAndEventsToANewMember() {
         write(start(1, 1), "a", "@t", "b");
         SimulatedNode remote = node(PeerId.of("remote"));
@@ -212,6 +214,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     }
 
     @Test
+    @Tag("slow")
     void aRecoveredGroupPassesRowsTimersAndEventsToANewMember() {
         prepare(3, 1);
         PeerId first = cluster.peer(1);
@@ -244,6 +247,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     }
 
     @Test
+    @Tag("slow")
     void aMemberThatHasOnlyAStreamFetchesTheFirstDirectory() {
         directoriesFrom = 2;
         PeerId leader = start(3, 1);
@@ -312,6 +316,7 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     }
 
     @Test
+    @Tag("slow")
     void aManifestThatIsDamagedBeforeItsCaptureIsNotStored() throws IOException {
         PeerId damaged = others(start(3, 1)).get(0);
         write(damaged, "a");

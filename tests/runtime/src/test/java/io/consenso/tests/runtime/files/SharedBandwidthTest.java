@@ -27,6 +27,7 @@ class SharedBandwidthTest extends DirectoryTest {
     private static final int GROUPS = 4;
 
     @Test
+    @Tag("slow")
     void theGroupsShareTheLimitEqually() {
         shareEqually(40_000);
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how soon a snapshot frees the files that the state has deleted. */
@@ -35,6 +36,7 @@ class UnusedSpaceTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void snapshotsKeepUpWithAStateThatReplacesItsFilesEachSecond() throws IOException {
         PeerId only = startWithFile();
         for (int i = 0; i < 4; i++) {

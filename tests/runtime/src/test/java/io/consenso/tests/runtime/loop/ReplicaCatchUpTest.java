@@ -61,6 +61,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aLearnerReceivesOldEntriesInShortSteps() {
         writeTheLogWithoutOneVoter();
         Map<Long, Long> bytesByInterval = new HashMap<>();
@@ -91,6 +92,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aNewVoterIsPromotedOnlyWhenItHasTheOldEntries() {
         writeTheLogWithoutOneVoter();
         long last = log(leader).lastIndex();
@@ -123,6 +125,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aVoterReceivesOldEntriesAsFastAsPossible() {
         writeTheLogWithoutOneVoter();
         restart(lateVoter);

@@ -12,6 +12,7 @@ import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the messages that a busy leader leaves out, and the delays that this may cause. */
@@ -62,6 +63,7 @@ class ReplicaMessageCountTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeriesOfCommandsNeedsNoCommitNotices() {
         startOnFastLinks();
         write(200);
@@ -97,6 +99,7 @@ class ReplicaMessageCountTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void requestsOnAFollowerDoNotWaitForADelayedNotice() {
         startOnFastLinks();
         write(200);
@@ -127,6 +130,7 @@ class ReplicaMessageCountTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientThatWaitsForTheFollowersIsRarelyDelayed() {
         startOnFastLinks();
         int delayed = 0;

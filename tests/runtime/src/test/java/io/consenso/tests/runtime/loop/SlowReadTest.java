@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads of the log take time here. The simulator fails a test in which the loop lane waits for one. */
@@ -128,6 +129,7 @@ class SlowReadTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aLearnerThatCatchesUpFromTheDiskGainsOnAFastLog() {
         prepareSlowReads();
         PeerId joining = cluster.peer(3);

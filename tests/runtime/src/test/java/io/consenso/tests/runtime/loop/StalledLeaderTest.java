@@ -126,6 +126,7 @@ class StalledLeaderTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void stepsDownOnlyIfTheOthersAreAnElectionQuorumAndAWriteQuorum() {
         for (int[] sizes : new int[][] {{4, 2}, {2, 4}}) {
             var quorums = PaxosOptions.builder().quorums(sizes[0], sizes[1]).build();

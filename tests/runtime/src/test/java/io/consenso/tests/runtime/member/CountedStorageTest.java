@@ -96,6 +96,7 @@ class CountedStorageTest extends ReplicaTest {
 
     /** The command follows the decision, in a slot of the old voters. Only n1 and n2 get it. */
     @Test
+    @Tag("slow")
     void aNewVoterOfPaxosDoesNotCountTheSecondDiskOfAFounderThatLeaves() {
         replaceTheFirstByOneThatNeverMeetsIt(Paxos.engine(), N2);
         runUntil(() -> members(N2).contains(N4));

@@ -11,6 +11,7 @@ import io.consenso.testkit.trial.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code replaceLostStorage}, which asks the leader for {@code replaceStorage}. */
@@ -68,6 +69,7 @@ class ReplacementWishTest extends ReplicaTest {
 
     /** The only other holder of the command fails at each moment of the replacement. */
     @Test
+    @Tag("slow")
     void theNewStorageNeverVotesWithoutTheAcknowledgedCommands() {
         for (int effects = 0; effects < 120; effects += 3 * Seeds.stride()) {
             PeerId leader = start(3, effects);

@@ -169,6 +169,7 @@ class ReplicaFormationTest extends ReplicaTest {
 
     /** The voter has stored the id of the lost storage, which can no longer confirm it. */
     @Test
+    @Tag("slow")
     void aVoterThatCrashedWhileFormingJoinsAfterAnotherHasLostItsDisk() {
         int formed = 0;
         for (int effects = 1; effects <= 30; effects++) {

@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HeapMigrationTest extends MigrationContract {
@@ -31,6 +32,7 @@ class HeapMigrationTest extends MigrationContract {
     }
 
     @Test
+    @Tag("slow")
     void aMigrationRunsInSemiActiveReplication() {
         style = Deciding::new;
         theMigrationSurvivesCrashesFailOversAndSnapshots();
@@ -38,6 +40,7 @@ class HeapMigrationTest extends MigrationContract {
     }
 
     @Test
+    @Tag("slow")
     void aMigrationRunsInPassiveReplication() {
         style = Primary::new;
         theMigrationSurvivesCrashesFailOversAndSnapshots();

@@ -28,6 +28,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the memory budget that the groups and clients of a node share, and the requests that free their places. */
@@ -122,6 +123,7 @@ class NodeBudgetTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void commandsLongerThanTheBudgetPassAloneFromEverywhere() {
         options.commandBytesMax(6_000_000);
         PeerId leader = startGroups(3, 1);

@@ -242,6 +242,7 @@ class ManyGroupsTest extends EngineTest {
 
     /** Their heartbeats would keep overloaded followers from ever reaching the entries. */
     @Test
+    @Tag("slow")
     void manyGroupsThatWaitForTheirFollowersSlowDown() {
         options.groupsAtFullSpeed(1);
         start(33, PEERS);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class PartitionFoundingTest extends PartitionedTest {
     @Test
+    @Tag("slow")
     void emptyNodesFoundThePartitionsAndServeMembersAndClients() {
         prepare(4);
         cluster.useZones();

@@ -16,6 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PartitionTrialTest extends PartitionedTest {
     private Trial<Tally> trial() {
         return Trial.ofPartitions(engine(), partition -> new Tally())

@@ -85,6 +85,7 @@ class PlannerTest {
     }
 
     @Test
+    @Tag("slow")
     void plansAreSpreadEvenAndStable() {
         for (int seed = 0; seed < Seeds.share(500); seed++) {
             RandomGenerator random = new SplittableRandom(seed);
@@ -102,6 +103,7 @@ class PlannerTest {
     }
 
     @Test
+    @Tag("slow")
     void growingAndShrinkingTakeFewMoves() {
         for (int zones : new int[] {0, 3}) {
             for (int from = 3; from <= 12; from++) {

@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SleepingDirectoryTest extends PartitionedTest {
@@ -19,6 +20,7 @@ class SleepingDirectoryTest extends PartitionedTest {
     }
 
     @Test
+    @Tag("slow")
     void itReplacesALeaderThatIsCutOff() {
         prepare(1);
         cluster.options.sleepAfter(Duration.ofSeconds(1));

@@ -9,6 +9,7 @@ import io.consenso.testkit.simulation.SimulatedDisk;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,6 +88,7 @@ class RepairProgressTest extends ReplicaTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("slow")
     void aReplicaThatHasLostItsMembersIsRepairedAfterDisksWereReplaced(int replaced) {
         options.trailingEntries(0);
         write(start(3), 3);

@@ -15,9 +15,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Cuts the power of a group under load and partitions, and damages more disks than a leader could do without. */
+@Tag("slow")
 class RepairTrialTest extends ReplicaTest {
     private static final int SEEDS = 200;
 

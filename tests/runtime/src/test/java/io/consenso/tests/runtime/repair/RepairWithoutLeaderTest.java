@@ -220,6 +220,7 @@ class RepairWithoutLeaderTest extends ReplicaTest {
     /** The old leader has another entry at the index of an acknowledged command. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void anEntryOfAnEarlierLeaderReplacesNoCommittedOne(boolean isLast) {
         // Without seals, each command is one entry.
         options.libraryVersion(3);

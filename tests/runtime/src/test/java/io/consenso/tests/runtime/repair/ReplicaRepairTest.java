@@ -194,6 +194,7 @@ class ReplicaRepairTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplicaStartsWithEachKindOfDamageAndFetchesWhatItLacks() {
         List<Consumer<SimulatedDisk>> damages = List.of(
                 disk -> disk.damageSnapshot(GROUP),

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests groups of different sizes, and many groups in one process. */
@@ -366,6 +367,7 @@ class ReplicaGroupTest extends ReplicaTest {
      * before they receive each other's requests.
      */
     @Test
+    @Tag("slow")
     void candidatesOnSlowLinksDoNotSplitTheVotesAgainAndAgain() {
         for (int seed = 1; seed <= Seeds.share(40); seed++) {
             prepare(5, seed);

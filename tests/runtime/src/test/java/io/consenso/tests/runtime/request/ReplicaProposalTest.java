@@ -310,6 +310,7 @@ class ReplicaProposalTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void commandsProposedByCallbacksShareOneEntry() {
         for (boolean isLeader : new boolean[] {true, false}) {
             PeerId leader = start(3);

@@ -190,6 +190,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
      * 10180.
      */
     @Test
+    @Tag("slow")
     void aReplicaFarBehindCatchesUpBySnapshotInPiecesOverALossyLink() {
         assertThat(LongStream.rangeClosed(1, 8)
                         .mapToDouble(this::timesSentOverALossyLink)
@@ -312,6 +313,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void r20_aCrashAtAnyStepOfAnInstallationLeavesWhatARestartCanUse() {
         for (int effects = 0; effects < 60; effects += Seeds.stride()) {
             PeerId behind = leaveBehind(3, 100 + effects);
@@ -437,6 +439,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void r21_aReplicaCatchesUpThoughNewSnapshotsAreDueFasterThanOneTravels() {
         options.trailingEntries(0).snapshotEvery(20, 1 << 30, NEVER).snapshotChunkBytes(200);
         PeerId leader = start(3);
@@ -539,6 +542,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
 
     /** The state contains all commands. A snapshot after every 10 kB would write 50 times as much as the log. */
     @Test
+    @Tag("slow")
     void snapshotsOfALargeStateAreRare() {
         options.snapshotEvery(10, 10_000, NEVER).largeSnapshotBytes(10_000);
         PeerId leader = start(3);
@@ -701,6 +705,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("slow")
     void theReplicasOfAGroupNeverCaptureTheirStatesAtTheSameEntry() {
         for (long bytes : new long[] {1 << 30, 3_000}) {
             options.snapshotEvery(bytes == 3_000 ? 1 << 30 : 60, bytes, NEVER);

@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Injects disk faults that a group must survive. Only the affected replica may halt, and an operator can bring all
  * replicas back.
  */
+@Tag("slow")
 class FaultAtlasTest extends ReplicaTest {
     private static final PeerId N2 = PeerId.of("n2");
     private static final PeerId N3 = PeerId.of("n3");

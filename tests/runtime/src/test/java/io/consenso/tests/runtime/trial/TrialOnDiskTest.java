@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A counter in a file, with the mistakes that a trial must explain, and without them. */
+@Tag("slow")
 class TrialOnDiskTest {
     private static final Schema<Long, Bytes, Long, Bytes> SCHEMA = Schema.of(Codec.LONG, Codec.LONG);
 
