@@ -1,0 +1,84 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the profiles of the build lose no test, and that {@code .ci/changed} selects the right ones. */
+class CheckSelectionTest {
+    private static final Path ROOT = Path.of("..");
+
+    @Test
+    void theProfilesAddTheSameModules() throws IOException {
+        assertThat(modulesOfProfile("all"))
+                .contains("lab")
+                .isEqualTo(modulesOfProfile("quick"))
+                .isEqualTo(modulesOfProfile("named-tests"));
+    }
+
+    @Test
+    void aModuleThatVerifyLeavesOutRunsItsShortTestsAmongTheRemainingOnes() throws IOException {
+        for (String module : modulesOfProfile("all")) {
+            assertThat(ROOT.resolve(module).resolve("pom.xml")).content().contains("<remaining.tags>!long<");
+        }
+    }
+
+    @Test
+    void aPageSelectsOnlyTheTestsOfTheManual() throws Exception {
+        assertThat(selectedBy("docs/learn/concepts.md", 0)).isEqualTo("modules: tests/manual\n");
+    }
+
+    @Test
+    void aMainSourceSelectsItsModuleAndAllThatDependOnIt() throws Exception {
+        assertThat(selectedBy("consensus-raft/src/main/java/io/consenso/raft/Raft.java", 0))
+                .contains("format: ", "analysis: consensus-raft\n", "mutants: ")
+                .containsPattern("modules: cli consensus-raft .* examples/jobs .* tests/runtime")
+                .doesNotContain("consensus-api", "consensus-paxos");
+    }
+
+    @Test
+    void aTestClassSelectsItself() throws Exception {
+        String self = "lab/src/test/java/io/consenso/lab/CheckSelectionTest.java";
+
+        assertThat(selectedBy(self, 0)).contains("classes: " + self).doesNotContain("modules: ");
+    }
+
+    @Test
+    void aSharedFixtureSelectsTheModulesThatUseIt() throws Exception {
+        assertThat(selectedBy("consensus-testkit/src/test/java/io/consenso/testkit/trial/Seeds.java", 0))
+                .containsPattern("modules: .*consensus-paxos .*tests/runtime");
+    }
+
+    @Test
+    void aMisspeltFileIsRefused() throws Exception {
+        assertThat(selectedBy("docs/learn/concept.md", 2)).contains("is not an option or a file");
+    }
+
+    private static String selectedBy(String file, int exitCode) throws IOException, InterruptedException {
+        Process script = new ProcessBuilder("bash", ".ci/changed", "--list", file)
+                .directory(ROOT.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(script.getInputStream().readAllBytes(), UTF_8);
+        assertThat(script.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+
+    private static List<String> modulesOfProfile(String id) throws IOException {
+        String pom = Files.readString(ROOT.resolve("pom.xml"));
+        int start = pom.indexOf("<id>" + id + "</id>", pom.indexOf("<profiles>"));
+        return Pattern.compile("<module>(.*)</module>")
+                .matcher(pom.substring(start, pom.indexOf("</profile>", start)))
+                .results()
+                .map(module -> module.group(1))
+                .toList();
+    }
+}
