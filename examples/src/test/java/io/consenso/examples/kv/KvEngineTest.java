@@ -101,7 +101,7 @@ class KvEngineTest {
     }
 
     @SuppressWarnings("try") // the test uses the nodes through a socket
-    @Tag("process")
+    @Tag("long")
     @Test
     void recoverEndsWithTheAdviceForKv() throws IOException {
         List<Integer> ports = LocalCluster.freePorts(4);

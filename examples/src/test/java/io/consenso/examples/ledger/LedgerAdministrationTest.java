@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code consenso} command on two nodes of the ledger, with real storage and connections. */
-@Tag("process")
 @Timeout(120)
+@Tag("long")
 class LedgerAdministrationTest {
     @TempDir
     Path data;

@@ -25,6 +25,7 @@ class LedgerCommandTest {
 
     @Test
     @Timeout(120)
+    @Tag("long")
     void theCommandsOfTheReadmeWork(@TempDir Path data) throws Exception {
         do {
             port = LocalCluster.freePorts(3).get(0);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process") // it waits for the disk
 class LedgerTrialTest {
     @Test
+    @Tag("long")
     void keepsItsMoneyUnderEveryFault() {
         Trial.of(Raft.engine(), Ledger::new)
                 .replicas(3)

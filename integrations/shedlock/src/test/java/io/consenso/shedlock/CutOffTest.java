@@ -42,6 +42,7 @@ class CutOffTest {
     }
 
     @Test
+    @Tag("long")
     void aLockOutlastsItsLeaderAndIsReleasedWhenTheHolderReturns() throws Exception {
         int holder = group.leader();
         int other = (holder + 1) % 3;

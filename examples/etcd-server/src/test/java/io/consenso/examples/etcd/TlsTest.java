@@ -57,6 +57,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void admitsOnlyClientsWithACertificate() throws Exception {
         issue("m0", PKCS_1, true);
         issue("client", SEC_1, false);

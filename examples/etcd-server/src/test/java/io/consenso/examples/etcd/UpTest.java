@@ -19,6 +19,7 @@ class UpTest {
     private static final int PORTS = 9;
 
     @Test
+    @Tag("long")
     void etcdctlWorksAtOnceAndASignalStopsAllMembers(@TempDir Path directory) throws Exception {
         Programs.requireInstalled("etcdctl");
         int port = IntStream.generate(() -> LocalCluster.freePorts(PORTS).get(0))

@@ -91,6 +91,7 @@ class OperationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aProcessThatStopsDoesNotReleaseTheLockOfAJobThatStillRuns(boolean isRemote) throws InterruptedException {
         String lease = "consenso.coordination.lease=10m";
         var all = startAll(id -> List.of(fixed(id), lease));

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.leader.AbstractCandidate;
 import org.springframework.integration.leader.Context;
@@ -146,6 +147,7 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
     }
 
     @Test
+    @Tag("long")
     void aBlockingCandidateKeepsItsLeaseAndIsInterruptedWhenItIsCutOff() throws Exception {
         Recorder first = candidate(group.memberWithShortLease(0));
         Recorder second = candidate(group.member(1));
@@ -240,6 +242,7 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
     }
 
     @Test
+    @Tag("long")
     void stopHandsOverAlthoughACallbackHangs() throws Exception {
         Recorder first = candidate(group.member(0));
         CompletableFuture<Void> hang = new CompletableFuture<>();

@@ -19,6 +19,7 @@ import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.CannotAcquireLockException;
 
@@ -141,6 +142,7 @@ class ConsensoLockTest extends OnRealGroup {
     }
 
     @Test
+    @Tag("long")
     void aHolderThatIsCutOffLearnsItsLossAndCanLockAgain() throws Exception {
         ConsensoLockRegistry registry = new ConsensoLockRegistry(group.memberWithShortLease(2));
         ConsensoLock lost = registry.obtain("key");

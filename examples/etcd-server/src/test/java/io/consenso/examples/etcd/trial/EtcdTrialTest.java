@@ -33,7 +33,7 @@ class EtcdTrialTest {
     }
 
     @Test
-    @Tag("process")
+    @Tag("long")
     void aSeedRepeatsExactly() {
         for (Protocol engine : Protocol.values()) {
             long seed = firstSeed() + engine.word().length();

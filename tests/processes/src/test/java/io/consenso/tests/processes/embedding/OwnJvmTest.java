@@ -24,6 +24,7 @@ class OwnJvmTest {
     }
 
     @Test
+    @Tag("long")
     void nothingRemainsOfAnApplicationThatSharesTheLibrary() throws Exception {
         assertNothingRemains(Container.Contents.APPLICATION);
     }
