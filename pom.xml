@@ -104,6 +104,8 @@
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <micrometer.version>1.17.2</micrometer.version>
     <gson.version>2.15.0</gson.version>
     <jackson.version>2.22.4</jackson.version>
@@ -783,6 +785,26 @@
           <groupId>com.uber.nullaway</groupId>
           <artifactId>nullaway</artifactId>
           <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- For lab/check mutations, which asks for the class path of PIT. -->
+      <id>pitest</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-command-line</artifactId>
+          <version>${pitest.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-junit5-plugin</artifactId>
+          <version>${pitest-junit5.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
         </dependency>
       </dependencies>
     </profile>
