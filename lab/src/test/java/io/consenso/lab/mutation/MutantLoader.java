@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -43,6 +44,18 @@ public final class MutantLoader {
      */
     public ClassLoader load(Mutant mutant) {
         return new MutantClassLoader(compilation.compile(mutant.name(), className(mutant), mutatedSource(mutant)));
+    }
+
+    /** As {@link #load(Mutant)}, but with all these bugs at once. */
+    public ClassLoader load(List<Mutant> mutants) {
+        Map<String, String> sources = new TreeMap<>();
+        for (Mutant mutant : mutants) {
+            Source source = find(mutant);
+            sources.put(source.className(), mutant.applyTo(sources.getOrDefault(source.className(), source.text())));
+        }
+        Map<String, byte[]> classes = new TreeMap<>();
+        sources.forEach((className, text) -> classes.putAll(compilation.compile(className, className, text)));
+        return new MutantClassLoader(classes);
     }
 
     /**
