@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -51,6 +52,7 @@ class SharedBudgetTest {
     Path directory;
 
     private final List<ScriptedMachine> opened = new ArrayList<>();
+    private final Random rowContent = new Random(1);
     private RocksStorage storage;
 
     @BeforeEach
@@ -76,12 +78,11 @@ class SharedBudgetTest {
         return machine;
     }
 
-    private static void write(ScriptedMachine machine, Table<Bytes, Bytes> table, int kibibytes) {
+    private void write(ScriptedMachine machine, Table<Bytes, Bytes> table, int kibibytes) {
         for (int i = 0; i < kibibytes; i++) {
             byte[] value = new byte[KIB];
-            SplittableRandom random = new SplittableRandom();
-            random.nextBytes(value);
-            machine.run(tables -> tables.put(table, Bytes.ofLong(random.nextLong()), Bytes.wrap(value)));
+            rowContent.nextBytes(value);
+            machine.run(tables -> tables.put(table, Bytes.ofLong(rowContent.nextLong()), Bytes.wrap(value)));
         }
         machine.view(1).release();
     }
