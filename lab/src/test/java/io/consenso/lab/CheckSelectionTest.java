@@ -58,6 +58,18 @@ class CheckSelectionTest {
     }
 
     @Test
+    void aFileSelectsTheTestsThatReadItsFolderOrLoadItThroughAFixture() throws Exception {
+        assertThat(selectedBy("docs/operate/administration.md", 0)).containsPattern("classes: .*/GuideTest");
+        assertThat(selectedBy("consensus-storage-rocksdb/src/test/native/faultydisk.c", 0))
+                .containsPattern("classes: .*/PowerLossTest");
+    }
+
+    @Test
+    void aLongCheckIsNamed() throws Exception {
+        assertThat(selectedBy("lab/tla/checks.txt", 0)).contains("too long to run here: lab/check models");
+    }
+
+    @Test
     void aMisspeltFileIsRefused() throws Exception {
         assertThat(selectedBy("docs/learn/concept.md", 2)).contains("is not an option or a file");
     }
