@@ -1,4 +1,3 @@
-# Functions for scripts that use other tools, or build a project outside the checkout.
 # The variables and functions that the scripts of the lab and of .ci share. Source this file.
 scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=${scripts%/lab/src/main/sh}
