@@ -76,10 +76,11 @@ final class Regions {
                 .toList();
     }
 
-    /** Returns the first list of modules. Later ones belong to profiles. */
+    /** Returns the lists of the modules that {@code .ci/run} builds: the first one, and that of the profile "all". */
     private static String modules() {
         String pom = Page.read("pom.xml").text();
-        return pom.substring(0, pom.indexOf("</modules>"));
+        int all = pom.indexOf("<id>all</id>", pom.indexOf("<profiles>"));
+        return pom.substring(0, pom.indexOf("</modules>")) + pom.substring(all, pom.indexOf("</modules>", all));
     }
 
     private static void require(boolean holds, Block block, String problem) {
