@@ -700,8 +700,9 @@
         </property>
       </activation>
       <properties>
+        <analysis.excluded>.*/target/generated.*</analysis.excluded>
         <!-- InlineMeSuggester asks for an annotation of Error Prone on each deprecated delegation. -->
-        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:InlineMeSuggester:OFF</errorprone>
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${analysis.excluded} -Xep:InlineMeSuggester:OFF</errorprone>
       </properties>
       <build>
         <plugins>

@@ -33,6 +33,12 @@ dispatch() {
   fi
 }
 
+# run_maven OPTION...: builds and tests, without the executable jars. It goes up to the phase package, as the other scripts
+# do. An earlier phase has directories in place of jars on its class paths, so the compiler would compile everything again.
+run_maven() {
+  (cd "$root" && ./mvnw -B -Dall -Denforcer.skip -Dmaven.source.skip -Dcli.shade.skip package "$@") </dev/null
+}
+
 # property NAME: prints a version from the root POM.
 property() {
   sed -n "s:.*<$1>\([0-9].*\)</$1>.*:\1:p" "$root/pom.xml" | head -n 1

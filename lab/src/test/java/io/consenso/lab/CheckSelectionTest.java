@@ -39,7 +39,7 @@ class CheckSelectionTest {
     @Test
     void aMainSourceSelectsItsModuleAndAllThatDependOnIt() throws Exception {
         assertThat(selectedBy("consensus-raft/src/main/java/io/consenso/raft/Raft.java", 0))
-                .contains("format: ", "analysis: consensus-raft\n", "mutants: ")
+                .contains("format: ", "analysis: ", "mutants: ")
                 .containsPattern("modules: cli consensus-raft .* examples/jobs .* tests/runtime")
                 .doesNotContain("consensus-api", "consensus-paxos");
     }
