@@ -76,7 +76,7 @@
     <surefire.includes>**/*Test.java,**/*Properties.java</surefire.includes>
     <excludedGroups>slow,process,long</excludedGroups>
     <consenso.seeds.percent>10</consenso.seeds.percent>
-    <consenso.engines>first</consenso.engines>
+    <test.engines>first</test.engines>
     <!-- The tests that ./mvnw verify leaves to .ci/run. The modules of the profile "all" leave it all their tests. -->
     <remaining.tags>slow,process,engines</remaining.tags>
     <!-- -Djacoco.skip=false writes reports of the coverage to target/site/jacoco. -->
@@ -521,7 +521,7 @@
             <!-- Every build runs the same trials. lab/long-check and lab/simulate draw new seeds. -->
             <consenso.seed.default>1</consenso.seed.default>
             <consenso.seeds.percent>${consenso.seeds.percent}</consenso.seeds.percent>
-            <consenso.engines>${consenso.engines}</consenso.engines>
+            <test.engines>${test.engines}</test.engines>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -678,7 +678,7 @@
       <properties>
         <excludedGroups/>
         <consenso.seeds.percent>100</consenso.seeds.percent>
-        <consenso.engines>both</consenso.engines>
+        <test.engines>both</test.engines>
       </properties>
     </profile>
     <profile>
@@ -687,7 +687,7 @@
       <properties>
         <groups>${remaining.tags}</groups>
         <excludedGroups>long</excludedGroups>
-        <consenso.engines>second</consenso.engines>
+        <test.engines>second</test.engines>
         <surefire.reportNameSuffix>remaining</surefire.reportNameSuffix>
       </properties>
     </profile>

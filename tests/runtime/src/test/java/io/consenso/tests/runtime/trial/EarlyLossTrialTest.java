@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs trials in which disks are lost before every node has a vote. */
+@Tag("slow")
 class EarlyLossTrialTest {
     private static final String EARLY = "disks lost before all nodes have joined";
     private static final String STOPPED = "runs that an early loss has stopped";
