@@ -138,6 +138,7 @@ class MemberTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aRollingRestartAddsAGroupAndCanBeRolledBack(boolean hasAutopilot) {
         Function<String, List<Object>> version1 = id -> hasAutopilot
                 ? List.of(

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -168,6 +169,7 @@ class SpringIntegrationUsersTest extends OnRealGroup {
     }
 
     @Test
+    @Tag("long")
     void springsOwnInitiatorLosesAndRegainsTheLeadership() throws Exception {
         LockRegistryLeaderInitiator first = springInitiator(group.memberWithShortLease(0));
         await(() -> first.getContext().isLeader());
