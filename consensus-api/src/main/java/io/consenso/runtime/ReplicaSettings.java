@@ -8,12 +8,12 @@ import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.member.LongIds;
 import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.KnownIdentity;
-import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.runtime.internal.replica.RunningReplica;
@@ -113,7 +113,7 @@ final class ReplicaSettings {
                 options.postponesSnapshots(),
                 callbacks,
                 new KnownIdentity(),
-                new Obstacles(host));
+                new HealthProblems(host));
     }
 
     private static void requireMajority(Membership membership, Set<PeerId> missing) {

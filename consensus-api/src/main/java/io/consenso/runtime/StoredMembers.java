@@ -9,7 +9,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.MembershipCodec;
-import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Entry;
 import java.util.List;

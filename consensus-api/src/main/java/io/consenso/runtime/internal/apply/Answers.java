@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.request.LocalRequests;
-import io.consenso.runtime.internal.request.OwnSession;
-import io.consenso.runtime.internal.request.Proposals;
-import io.consenso.runtime.internal.request.RemoteSessions;
-import io.consenso.runtime.internal.request.Reply;
-import io.consenso.runtime.internal.request.ReplyGate;
-import io.consenso.runtime.internal.request.Sessions;
+import io.consenso.runtime.internal.core.request.LocalRequests;
+import io.consenso.runtime.internal.core.request.OwnSession;
+import io.consenso.runtime.internal.core.request.Proposals;
+import io.consenso.runtime.internal.core.request.RemoteSessions;
+import io.consenso.runtime.internal.core.request.Reply;
+import io.consenso.runtime.internal.core.request.ReplyGate;
+import io.consenso.runtime.internal.core.request.Sessions;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.spi.Entry;
 import java.util.ArrayDeque;

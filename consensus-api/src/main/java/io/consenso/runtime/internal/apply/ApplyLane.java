@@ -13,19 +13,19 @@ import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.calls.Leases;
-import io.consenso.runtime.internal.digest.Outcomes;
-import io.consenso.runtime.internal.digest.Replay;
-import io.consenso.runtime.internal.digest.Trust;
+import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.request.CallbackTurns;
+import io.consenso.runtime.internal.core.request.LocalRequests;
+import io.consenso.runtime.internal.core.request.Read;
+import io.consenso.runtime.internal.core.request.ReplyMemory;
+import io.consenso.runtime.internal.core.request.Sessions;
+import io.consenso.runtime.internal.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.divergence.Outcomes;
+import io.consenso.runtime.internal.divergence.Replay;
 import io.consenso.runtime.internal.feed.Feed;
-import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Histogram;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.ReplicaHost;
-import io.consenso.runtime.internal.request.CallbackTurns;
-import io.consenso.runtime.internal.request.LocalRequests;
-import io.consenso.runtime.internal.request.Read;
-import io.consenso.runtime.internal.request.ReplyMemory;
-import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
@@ -66,7 +66,7 @@ public final class ApplyLane {
     private final QueryRunner queries;
     private final LeaderWork leaderWork;
     private final StateFeatures features;
-    private final Trust trust;
+    private final DivergenceGuard trust;
     private final GroupTime time;
     private final SnapshotTrigger trigger;
     private final LogTail tail;
@@ -282,7 +282,7 @@ public final class ApplyLane {
         tasks.handOver(this::serveGranted);
     }
 
-    /** Goes on with what the {@link Trust} has held back. Any thread. */
+    /** Goes on with what the {@link DivergenceGuard} has held back. Any thread. */
     public void trustChanged() {
         if (committed > 0) {
             schedule();

@@ -8,7 +8,7 @@ import io.consenso.Effects;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.internal.disk.ReservedRows;
-import io.consenso.runtime.internal.digest.Outcomes;
+import io.consenso.runtime.internal.divergence.Outcomes;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.time.Timer;
 import io.consenso.runtime.internal.time.Timers;

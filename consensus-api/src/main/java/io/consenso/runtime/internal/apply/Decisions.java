@@ -6,7 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.DecidingStateMachine;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.request.Reply;
+import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;

@@ -4,10 +4,10 @@ package io.consenso.runtime.internal.apply;
 
 import io.consenso.ForeignText;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
-import io.consenso.runtime.internal.node.Obstacles;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
@@ -93,12 +93,12 @@ final class Installation {
                 restoreNow(snapshot);
                 events.restored();
             }
-            context.obstacles().clear(Obstacles.Kind.FETCH_FAILS);
+            context.problems().clear(HealthProblems.Kind.FETCH_FAILS);
             done.accept(snapshot.meta());
             events.installed();
         } catch (DamagedSnapshotException e) {
             String text = "fetches a snapshot again: " + e.getMessage() + ". If this repeats, replace the disk";
-            context.obstacles().report(Obstacles.Kind.FETCH_FAILS, text);
+            context.problems().report(HealthProblems.Kind.FETCH_FAILS, text);
             LOG.warn("{}: {}", context.name(), text);
             lost.run();
         } catch (Throwable t) {

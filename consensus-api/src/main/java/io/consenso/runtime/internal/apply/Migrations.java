@@ -10,7 +10,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.disk.PresumedDiskError;
-import io.consenso.runtime.internal.digest.Outcomes;
+import io.consenso.runtime.internal.divergence.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.MigrationCodec;

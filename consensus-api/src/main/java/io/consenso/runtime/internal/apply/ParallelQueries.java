@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
+import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.request.Read;
 import io.consenso.spi.Host;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

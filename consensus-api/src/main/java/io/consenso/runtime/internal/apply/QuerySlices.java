@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.request.Read;
+import io.consenso.runtime.internal.core.request.Read;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;

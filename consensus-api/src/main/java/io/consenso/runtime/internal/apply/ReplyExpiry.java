@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.request.ReplyMemory;
-import io.consenso.runtime.internal.request.Sessions;
+import io.consenso.runtime.internal.core.request.ReplyMemory;
+import io.consenso.runtime.internal.core.request.Sessions;
 import io.consenso.spi.Host;
 import java.util.concurrent.TimeUnit;
 

@@ -11,7 +11,7 @@ import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.files.DirectoryHeader;
 import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
-import io.consenso.runtime.internal.node.Obstacles;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
@@ -224,7 +224,7 @@ public final class StateCapture {
             if (isServed && isOverdue) {
                 String text = "catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
                         + "needs another one; if this repeats, raise catchUpBytesMax";
-                context.obstacles().report(Obstacles.Kind.PEER_MISSES_LOG, null, text, events::isSnapshotServed);
+                context.problems().report(HealthProblems.Kind.PEER_MISSES_LOG, null, text, events::isSnapshotServed);
                 LOG.warn("{}: {}", context.name(), text);
             }
             capture(position.get(), asked || isOverdue);
@@ -287,7 +287,7 @@ public final class StateCapture {
         } catch (Throwable t) {
             trigger.failed(host.nanoTime());
             LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
-            context.obstacles().report(Obstacles.Kind.SNAPSHOT_FAILS, SnapshotWriter.explain(t));
+            context.problems().report(HealthProblems.Kind.SNAPSHOT_FAILS, SnapshotWriter.explain(t));
             waiting.forEach(future -> callbacks.fail(future, t));
             return;
         }

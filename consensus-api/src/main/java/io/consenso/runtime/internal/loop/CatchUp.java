@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.loop;
 
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.MemberKind;
+import io.consenso.runtime.internal.core.log.MemberKind;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.Duty;
 import java.util.Optional;

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.loop;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
-import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.core.log.FrameSender;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

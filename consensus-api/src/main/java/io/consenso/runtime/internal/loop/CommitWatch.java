@@ -6,8 +6,8 @@ import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.LogTail;
-import io.consenso.runtime.internal.pace.Pacing;
+import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.proto.Succession;
 import org.slf4j.Logger;
 

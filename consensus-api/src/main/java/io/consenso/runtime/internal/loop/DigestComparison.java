@@ -9,11 +9,11 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.StateFeatures;
-import io.consenso.runtime.internal.digest.DigestSamples;
-import io.consenso.runtime.internal.digest.DivergenceSearch;
-import io.consenso.runtime.internal.digest.Trust;
-import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.divergence.DigestSamples;
+import io.consenso.runtime.internal.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.divergence.DivergenceSearch;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.DigestSample;
@@ -111,7 +111,7 @@ public final class DigestComparison {
 
     /** Returns whether this replica has applied all that was committed before its start, and is in no dispute. */
     boolean isSound() {
-        Trust trust = features.outcomes().trust();
+        DivergenceGuard trust = features.outcomes().trust();
         return isCaughtUp() && trust.isUndisputed();
     }
 

@@ -4,10 +4,10 @@ package io.consenso.runtime.internal.loop;
 
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.StateFeatures;
-import io.consenso.runtime.internal.log.LogTail;
-import io.consenso.runtime.internal.log.MemberKind;
+import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.log.MemberKind;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.node.Duty;
-import io.consenso.runtime.internal.request.LocalRequests;
 import java.util.List;
 
 /**

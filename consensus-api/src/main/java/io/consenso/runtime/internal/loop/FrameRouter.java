@@ -7,18 +7,18 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.LogMemory;
-import io.consenso.runtime.internal.log.PeerStorages;
-import io.consenso.runtime.internal.log.ReplicaLog;
-import io.consenso.runtime.internal.log.WriteCounts;
+import io.consenso.runtime.internal.core.log.LogMemory;
+import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.WriteCounts;
 import io.consenso.runtime.internal.loop.LoopLane.Place;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
-import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.member.Hello;
 import io.consenso.runtime.internal.node.AddressBook;
-import io.consenso.runtime.internal.node.Obstacles;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.pace.Pacing;
+import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.StorageMismatch;
@@ -113,7 +113,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     /** Wakes this replica only if it waits for a reply, because the transport reports to all groups. */
     @Override
     public void onConnect(PeerId peer) {
-        context.obstacles().clear(Obstacles.Kind.CONNECTION_REFUSED, peer);
+        context.problems().clear(HealthProblems.Kind.CONNECTION_REFUSED, peer);
         if (!lane.isStopped() && formation.invitations().awaitsReplies()) {
             inbox.add(Reason.DUTY, () -> formation.invitations().onConnect(peer));
             lane.wake(Reason.DUTY, Place.APART);
@@ -126,7 +126,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         if (isLasting && (!current.isMember() || current.progress().membership().contains(peer))) {
             String text = "has no connection with " + peer + " (" + reason
                     + "). Correct the settings or the certificate of the process that is wrong";
-            context.obstacles().report(Obstacles.Kind.CONNECTION_REFUSED, peer, text);
+            context.problems().report(HealthProblems.Kind.CONNECTION_REFUSED, peer, text);
         }
     }
 
@@ -221,9 +221,9 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
                     Headers.parse(envelope.content(), StorageMismatch.parser()).header();
             formation.mismatches().onReport(from, envelope.storageId(), report);
         } else if (envelope.kind() == Envelope.Kind.CONFIG_MISMATCH) {
-            formation.onConfigMismatch(Greeting.parse(from, envelope));
+            formation.onConfigMismatch(Hello.parse(from, envelope));
         } else {
-            Greeting greeting = Greeting.parse(from, envelope);
+            Hello greeting = Hello.parse(from, envelope);
             if (formation.onGreeting(greeting, current.progress().leader().isPresent())) {
                 operations.onGreeting(greeting);
             }

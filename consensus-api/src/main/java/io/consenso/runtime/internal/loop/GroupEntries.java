@@ -9,10 +9,10 @@ import io.consenso.Version;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.digest.Seals;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.divergence.Seals;
 import io.consenso.runtime.internal.feed.PendingChanges;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.member.IdentityProposal;
 import io.consenso.runtime.internal.member.VersionAgreement;
 import io.consenso.runtime.internal.node.Duty;
@@ -30,7 +30,7 @@ final class GroupEntries implements Duty {
     private final GroupSetup<?> setup;
     private final LogTail tail;
     private final ApplyLane apply;
-    private final Ordering ordering;
+    private final ProposalBatcher ordering;
     private final SnapshotSupplier supplier;
     private final VersionAgreement versions;
     private final IdentityProposal identity;
@@ -48,7 +48,7 @@ final class GroupEntries implements Duty {
             GroupSetup<?> setup,
             LogTail tail,
             ApplyLane apply,
-            Ordering ordering,
+            ProposalBatcher ordering,
             SnapshotSupplier supplier) {
         this.setup = setup;
         this.tail = tail;

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.loop;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.core.log.LogTail;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
@@ -19,7 +19,7 @@ final class IdleSeal implements Duty {
 
     private final LogTail tail;
     private final ApplyLane apply;
-    private final Ordering ordering;
+    private final ProposalBatcher ordering;
 
     /** Whether replies wait for the seals. Each run then tries, and the apply lane starts one after each outcome. */
     private final boolean isAwaited;
@@ -29,7 +29,7 @@ final class IdleSeal implements Duty {
 
     private long dueAtNanos = NEVER;
 
-    IdleSeal(LogTail tail, ApplyLane apply, Ordering ordering, boolean isAwaited) {
+    IdleSeal(LogTail tail, ApplyLane apply, ProposalBatcher ordering, boolean isAwaited) {
         this.tail = tail;
         this.apply = apply;
         this.ordering = ordering;

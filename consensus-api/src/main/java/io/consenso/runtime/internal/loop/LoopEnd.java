@@ -7,14 +7,14 @@ import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.log.LogMemory;
-import io.consenso.runtime.internal.log.LogTail;
-import io.consenso.runtime.internal.log.ReadAhead;
+import io.consenso.runtime.internal.core.log.LogMemory;
+import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.log.ReadAhead;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.pace.Pacing;
+import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.repair.IdleEngine;
-import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
 import java.io.IOException;
 import java.util.Optional;
@@ -36,7 +36,7 @@ final class LoopEnd {
     private final GroupFormation formation;
     private final Pacing pacing;
     private final CurrentEngine<?> current;
-    private final Ordering ordering;
+    private final ProposalBatcher ordering;
     private final Operations operations;
 
     /** Created in advance, because the fault may be a lack of memory. */
@@ -59,7 +59,7 @@ final class LoopEnd {
             GroupFormation formation,
             Pacing pacing,
             CurrentEngine<?> current,
-            Ordering ordering,
+            ProposalBatcher ordering,
             Operations operations) {
         this.context = context;
         this.lane = lane;

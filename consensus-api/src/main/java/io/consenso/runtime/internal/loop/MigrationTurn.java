@@ -6,7 +6,7 @@ import io.consenso.ForeignText;
 import io.consenso.engine.Engine;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.Migrations;
-import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.core.log.LogTail;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -32,7 +32,7 @@ final class MigrationTurn {
     private final LogTail tail;
     private final ApplyLane apply;
     private final Migrations migrations;
-    private final Ordering ordering;
+    private final ProposalBatcher ordering;
     private final MigrationPace pace = new MigrationPace();
     private final Backoff retry = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
@@ -60,7 +60,7 @@ final class MigrationTurn {
         PROPOSED
     }
 
-    MigrationTurn(ReplicaContext context, LogTail tail, ApplyLane apply, Ordering ordering) {
+    MigrationTurn(ReplicaContext context, LogTail tail, ApplyLane apply, ProposalBatcher ordering) {
         this.context = context;
         this.tail = tail;
         this.apply = apply;

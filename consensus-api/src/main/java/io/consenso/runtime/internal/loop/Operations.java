@@ -11,24 +11,24 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.LogMemory;
-import io.consenso.runtime.internal.log.ReplicaLog;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.LogMemory;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.loop.LoopLane.Place;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
-import io.consenso.runtime.internal.member.Greeting;
+import io.consenso.runtime.internal.member.DiskReplacementRequests;
 import io.consenso.runtime.internal.member.GroupFormation;
-import io.consenso.runtime.internal.member.Invitations;
+import io.consenso.runtime.internal.member.Hello;
+import io.consenso.runtime.internal.member.JoinHandshake;
 import io.consenso.runtime.internal.member.MembershipRequests;
-import io.consenso.runtime.internal.member.ReplacementWishes;
 import io.consenso.runtime.internal.member.StorageNaming;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.pace.Pacing;
+import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
-import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
 import io.consenso.runtime.internal.time.ClockRounds;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -56,17 +56,17 @@ final class Operations {
     private final CurrentEngine<?> current;
     private final SnapshotDemand demand;
     private final GroupFormation formation;
-    private final Invitations invitations;
+    private final JoinHandshake invitations;
     private final GroupEntries groupEntries;
     private final ClockRounds clocks;
     private final MembershipRequests changes;
     private final StorageNaming naming;
-    private final ReplacementWishes wishes;
+    private final DiskReplacementRequests wishes;
     private final DiskSpace space;
     private final LocalRequests requests;
     private final LeadershipTransfer transfer;
     private final CatchUp catchUp;
-    private final Redundancy redundancy;
+    private final FailureTolerance redundancy;
     private final SuccessorSearch search;
     private final CommitWatch commits;
     private final Duties duties;
@@ -104,11 +104,12 @@ final class Operations {
         changes =
                 new MembershipRequests(context, stored, invitations, protocol, groupEntries.versions(), apply::version);
         naming = new StorageNaming(stored.peers(), formation, groupEntries.versions(), apply::version);
-        wishes = new ReplacementWishes(context, protocol, log, formation, this::changeMembership, current::takeOver);
+        wishes = new DiskReplacementRequests(
+                context, protocol, log, formation, this::changeMembership, current::takeOver);
         space = new DiskSpace(context, protocol);
         transfer = new LeadershipTransfer(context, space);
         catchUp = new CatchUp(current, setup.kind());
-        redundancy = new Redundancy(context, setup, pacing, shortPath, space);
+        redundancy = new FailureTolerance(context, setup, pacing, shortPath, space);
         LongSupplier refusals = () -> memory.refusals() + lane.inbox().refusals();
         search =
                 new SuccessorSearch(context.self(), protocol, log, frames, fetches, refusals, current, space, transfer);
@@ -158,7 +159,7 @@ final class Operations {
     }
 
     /** Any thread. */
-    Redundancy redundancy() {
+    FailureTolerance redundancy() {
         return redundancy;
     }
 
@@ -194,14 +195,14 @@ final class Operations {
         redundancy.heard(peer, envelope);
         if (envelope.kind() == Envelope.Kind.ENGINE) {
             space.heard(peer, envelope.disks().space());
-            groupEntries.versions().heardFit(peer, (envelope.disks().space() & Redundancy.UNFIT) == 0);
+            groupEntries.versions().heardFit(peer, (envelope.disks().space() & FailureTolerance.UNFIT) == 0);
         } else if (envelope.kind() == Envelope.Kind.SNAPSHOT_CHUNK) {
             search.onChunk();
         }
     }
 
     /** Handles an introduction from a process of this group. */
-    void onGreeting(Greeting greeting) {
+    void onGreeting(Hello greeting) {
         naming.onGreeting(greeting, current.progress());
         wishes.onGreeting(greeting, current.progress(), changes.isSubmitted());
     }

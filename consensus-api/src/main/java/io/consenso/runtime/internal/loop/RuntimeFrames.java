@@ -6,10 +6,10 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.PeerStorages;
-import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.member.GroupFormation;
-import io.consenso.runtime.internal.pace.Pacing;
+import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -22,7 +22,7 @@ final class RuntimeFrames {
     private final ReplicaLog log;
     private final GroupFormation formation;
     private final Pacing pacing;
-    private final Ordering ordering;
+    private final ProposalBatcher ordering;
     private final Operations operations;
     private final DigestComparison digests;
     private final ReadyExecutor<?> executor;
@@ -32,7 +32,7 @@ final class RuntimeFrames {
             ReplicaLog log,
             GroupFormation formation,
             Pacing pacing,
-            Ordering ordering,
+            ProposalBatcher ordering,
             Operations operations,
             DigestComparison digests,
             ReadyExecutor<?> executor,

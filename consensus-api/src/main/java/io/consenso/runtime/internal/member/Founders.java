@@ -3,8 +3,8 @@
 package io.consenso.runtime.internal.member;
 
 import io.consenso.Membership;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.proto.GroupConfig;
 import java.util.Optional;
 

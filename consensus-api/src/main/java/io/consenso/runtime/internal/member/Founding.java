@@ -5,9 +5,9 @@ package io.consenso.runtime.internal.member;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
-import io.consenso.runtime.internal.log.FoundingRecord;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.FoundingRecord;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.RecordStage;
 import java.time.Duration;
@@ -40,12 +40,12 @@ final class Founding {
     private final long graceEndsAt;
 
     /** The last question of each peer. */
-    private final Map<PeerId, Greeting> questions = new TreeMap<>();
+    private final Map<PeerId, Hello> questions = new TreeMap<>();
 
     /** The numbers of this replica's questions. A new storage of a peer gets a new one, so a lost one is not heard. */
     private final Map<PeerId, Long> numbers = new TreeMap<>();
 
-    private final Map<PeerId, Greeting> answers = new TreeMap<>();
+    private final Map<PeerId, Hello> answers = new TreeMap<>();
     private final Set<PeerId> answeredLately = new TreeSet<>();
 
     /** The storages that have answered. They are still known after the {@link #end}. */
@@ -68,8 +68,8 @@ final class Founding {
     }
 
     /** Records a question. Returns whether the peer has news, so that it must be asked at once. */
-    boolean onQuestion(Greeting question) {
-        Greeting before = questions.put(question.from(), question);
+    boolean onQuestion(Hello question) {
+        Hello before = questions.put(question.from(), question);
         if (before == null || before.storageId() != question.storageId()) {
             numbers.remove(question.from());
             answers.remove(question.from());
@@ -79,7 +79,7 @@ final class Founding {
         return !before.record().equals(question.record()) || before.isOfMember() != question.isOfMember();
     }
 
-    void onAnswer(Greeting answer) {
+    void onAnswer(Hello answer) {
         if (answer.number() == numberFor(answer.from())) {
             record(answer);
         }
@@ -89,7 +89,7 @@ final class Founding {
      * Records that a process which is not a founder has refused a question. It may belong to a later history of the same
      * group. That counts like the answer of a member.
      */
-    void onRefusal(Greeting report) {
+    void onRefusal(Hello report) {
         boolean hasSameFounders = founders.config()
                 .equals(Optional.of(GroupSetup.asFormed(report.said().getGroup())));
         if (report.isOfMember() && hasSameFounders) {
@@ -99,7 +99,7 @@ final class Founding {
         }
     }
 
-    private void record(Greeting answer) {
+    private void record(Hello answer) {
         answers.put(answer.from(), answer);
         answeredLately.add(answer.from());
         answeredBy.put(answer.from(), answer.storageId());
@@ -113,7 +113,7 @@ final class Founding {
     }
 
     /** Returns the questions to answer again when this replica has bound itself or has entered the group. */
-    Collection<Greeting> questions() {
+    Collection<Hello> questions() {
         return questions.values();
     }
 
@@ -163,7 +163,7 @@ final class Founding {
     }
 
     /** Returns whether another storage has answered under the name of the sender. */
-    boolean isOutdated(Greeting greeting) {
+    boolean isOutdated(Hello greeting) {
         return answeredBy.getOrDefault(greeting.from(), greeting.storageId()) != greeting.storageId();
     }
 
@@ -179,7 +179,7 @@ final class Founding {
     private List<PeerId> boundOtherwise() {
         return answers.values().stream()
                 .filter(answer -> stored.record().isBound() && answer.record().isBound() && !isBoundLikeSelf(answer))
-                .map(Greeting::from)
+                .map(Hello::from)
                 .toList();
     }
 
@@ -214,7 +214,7 @@ final class Founding {
     }
 
     private Stream<FoundingRecord> records() {
-        return answers.values().stream().map(Greeting::record);
+        return answers.values().stream().map(Hello::record);
     }
 
     private Stream<PeerId> needed(Set<PeerId> names) {
@@ -223,7 +223,7 @@ final class Founding {
                         !peer.equals(context.self()) && !context.formWithout().contains(peer));
     }
 
-    private boolean isBoundLikeSelf(@Nullable Greeting answer) {
+    private boolean isBoundLikeSelf(@Nullable Hello answer) {
         return answer != null
                 && answer.record().isBound()
                 && answer.record().storages().equals(stored.record().storages());
@@ -236,7 +236,7 @@ final class Founding {
     /** Returns the storages that have answered. What a storage has noted before comes first, because it may have data. */
     private FoundingRecord collected(Membership voters) {
         FoundingRecord all = records().reduce(stored.record(), FoundingRecord::merge);
-        for (Greeting answer : answers.values()) {
+        for (Hello answer : answers.values()) {
             all = all.orElse(answer.from(), answer.storageId());
         }
         return all.orElse(context.self(), stored.storageId())
@@ -248,7 +248,7 @@ final class Founding {
     private boolean mayPropose(Membership voters, long nowNanos) {
         Set<PeerId> needed = Stream.concat(
                         Stream.of(context.formWithout()),
-                        answers.values().stream().map(Greeting::formWithout))
+                        answers.values().stream().map(Hello::formWithout))
                 .map(leftOut -> without(voters, leftOut))
                 .filter(rest -> rest.size() < voters.voters().size() && agreeToFormAlone(rest, voters))
                 .findFirst()
@@ -266,7 +266,7 @@ final class Founding {
     }
 
     private Set<PeerId> formWithoutOf(PeerId peer) {
-        Greeting answer = answers.get(peer);
+        Hello answer = answers.get(peer);
         return answer == null ? context.formWithout() : answer.formWithout();
     }
 
@@ -285,14 +285,13 @@ final class Founding {
      * storage of this replica. For a storage of format 1, which has kept its promises, one member is sufficient.
      */
     private boolean isVouchedFor(Membership voters) {
-        List<Greeting> vouching =
-                answers.values().stream().filter(this::vouches).toList();
-        List<PeerId> names = vouching.stream().map(Greeting::from).toList();
+        List<Hello> vouching = answers.values().stream().filter(this::vouches).toList();
+        List<PeerId> names = vouching.stream().map(Hello::from).toList();
         return needed(voters.voters()).allMatch(names::contains)
-                || (stored.engine().isPresent() && vouching.stream().anyMatch(Greeting::isOfMember));
+                || (stored.engine().isPresent() && vouching.stream().anyMatch(Hello::isOfMember));
     }
 
-    private boolean vouches(Greeting answer) {
+    private boolean vouches(Hello answer) {
         if (answer.isOfOldBuild()) {
             return !answer.said().getSuperseded();
         }

@@ -3,8 +3,8 @@
 package io.consenso.runtime.internal.member;
 
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * {@code replaceLostStorage} has been told that the group exists, so silence never lets it found.
  */
 final class FoundingInquiry {
-    /** With the pauses of {@link Invitations}, these rounds and the last wait take 2 s. */
+    /** With the pauses of {@link JoinHandshake}, these rounds and the last wait take 2 s. */
     private static final int ROUNDS = 3;
 
     private static final long LAST_WAIT_NANOS = Duration.ofMillis(500).toNanos();

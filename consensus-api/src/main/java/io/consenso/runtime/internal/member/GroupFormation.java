@@ -5,13 +5,13 @@ package io.consenso.runtime.internal.member;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.FoundingRecord;
-import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.PeerStorages;
-import io.consenso.runtime.internal.log.ReplicaLog;
-import io.consenso.runtime.internal.log.StoredState;
-import io.consenso.runtime.internal.node.Obstacles;
+import io.consenso.runtime.internal.core.log.FoundingRecord;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.proto.GroupConfig;
@@ -37,11 +37,11 @@ public final class GroupFormation {
     private final MemberAddresses addresses;
     private final Founding founding;
     private final SecondGroupGuard guard;
-    private final Adoption adoption;
+    private final StorageIdUpgrade adoption;
     private final StorageMismatches mismatches;
     private final StorageFence fence;
-    private final Invitations invitations;
-    private final Introductions introductions;
+    private final JoinHandshake invitations;
+    private final Handshakes introductions;
 
     /**
      * Starts to form the group, unless the storage already belongs to a member.
@@ -56,12 +56,12 @@ public final class GroupFormation {
         this.setup = setup;
         founders = new Founders(setup, stored);
         addresses = new MemberAddresses(context);
-        introductions = new Introductions(context, founders, stored, frames, addresses);
+        introductions = new Handshakes(context, founders, stored, frames, addresses);
         founding = new Founding(context, founders, stored);
         guard = new SecondGroupGuard(context, setup, log);
-        adoption = new Adoption(context, stored);
+        adoption = new StorageIdUpgrade(context, stored);
         mismatches = new StorageMismatches(context, setup, stored, frames, introductions, adoption);
-        invitations = new Invitations(context, founders, stored, addresses, introductions, founding, adoption);
+        invitations = new JoinHandshake(context, founders, stored, addresses, introductions, founding, adoption);
         fence = new StorageFence(context, setup, stored, invitations);
         stored.group().ifPresent(this::entered);
         proceed();
@@ -119,7 +119,7 @@ public final class GroupFormation {
 
     private void entered(GroupConfig group) {
         context.identity().joined(group);
-        context.obstacles().clear(Obstacles.Kind.FOUNDING_WAITS);
+        context.problems().clear(HealthProblems.Kind.FOUNDING_WAITS);
         if (!context.formWithout().isEmpty()) {
             LOG.warn(
                     "{}: the group is formed; remove formWithout {} from the settings. With it, founders that lose their"
@@ -142,7 +142,7 @@ public final class GroupFormation {
     }
 
     /** Handles an introduction or the reply to one. Returns whether the sender belongs to this group, or wants to. */
-    public boolean onGreeting(Greeting greeting, boolean hasLeader) {
+    public boolean onGreeting(Hello greeting, boolean hasLeader) {
         enterGroupOf(greeting);
         if (!introductions.isSameGroup(greeting)) {
             if (!greeting.isAnswer()) {
@@ -174,7 +174,7 @@ public final class GroupFormation {
         return true;
     }
 
-    private void onGreetingAsMember(Greeting greeting) {
+    private void onGreetingAsMember(Hello greeting) {
         PeerId from = greeting.from();
         invitations.onGreeting(greeting);
         if (greeting.isInvitation() && greeting.said().hasPlace() && !peers.isListed()) {
@@ -202,7 +202,7 @@ public final class GroupFormation {
     }
 
     /** A founder of an old build takes each answer as a promise that no other storage of it is known. */
-    private void answer(Greeting question) {
+    private void answer(Hello question) {
         PeerId from = question.from();
         boolean knowsNoOther = isMember()
                 ? peers.isListed() && peers.counts(from, question.storageId())
@@ -213,7 +213,7 @@ public final class GroupFormation {
     }
 
     /** Enters the group of a member that invites this storage, or that tells an agreed record with it. */
-    private void enterGroupOf(Greeting greeting) {
+    private void enterGroupOf(Hello greeting) {
         FoundingRecord record = greeting.record();
         boolean isWanted = greeting.isInvitation() || (greeting.isAnswer() && record.isAgreed() && namesSelf(record));
         if (isMember() || stored.isRestored() || !isWanted || introductions.hasOtherFounders(greeting)) {
@@ -236,7 +236,7 @@ public final class GroupFormation {
      * Handles a report that the peer was started with other voters or settings. Throws if the configuration of this
      * replica must be wrong, or if it belongs to a second group.
      */
-    public void onConfigMismatch(Greeting report) {
+    public void onConfigMismatch(Hello report) {
         guard.requireFirst(report);
         PeerId from = report.from();
         if (!isMember() && setup.founders().isPresent() && !founding.isFounder(from)) {
@@ -258,7 +258,7 @@ public final class GroupFormation {
     }
 
     /** A process that is not a founder may run an unrelated group of the same name. Or it may be left over from one. */
-    private void onRefusalOfOther(Greeting report) {
+    private void onRefusalOfOther(Hello report) {
         if (report.said().getHasLeader()
                 && report.lists(context.self())
                 && !setup.fits(report.said().getGroup())) {
@@ -272,11 +272,11 @@ public final class GroupFormation {
         return removals;
     }
 
-    public Introductions introductions() {
+    public Handshakes introductions() {
         return introductions;
     }
 
-    public Invitations invitations() {
+    public JoinHandshake invitations() {
         return invitations;
     }
 
@@ -288,7 +288,7 @@ public final class GroupFormation {
         return mismatches;
     }
 
-    public Adoption adoption() {
+    public StorageIdUpgrade adoption() {
         return adoption;
     }
 }

@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.member;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Introduction;

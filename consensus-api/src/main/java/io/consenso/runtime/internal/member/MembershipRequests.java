@@ -13,8 +13,8 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.FoundingRecord;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.FoundingRecord;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -42,7 +42,7 @@ public final class MembershipRequests implements Duty {
 
     private final ReplicaContext context;
     private final StoredState stored;
-    private final Invitations invitations;
+    private final JoinHandshake invitations;
     private final EngineFactory<?> engine;
     private final VersionAgreement versions;
     private final Supplier<Version> version;
@@ -115,7 +115,7 @@ public final class MembershipRequests implements Duty {
     public MembershipRequests(
             ReplicaContext context,
             StoredState stored,
-            Invitations invitations,
+            JoinHandshake invitations,
             EngineFactory<?> engine,
             VersionAgreement versions,
             Supplier<Version> version) {

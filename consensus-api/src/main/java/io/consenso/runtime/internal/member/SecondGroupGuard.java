@@ -5,11 +5,11 @@ package io.consenso.runtime.internal.member;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.ReplicaLog;
-import io.consenso.runtime.internal.log.StartChecks;
-import io.consenso.runtime.internal.log.StoredState;
-import io.consenso.runtime.internal.node.Obstacles;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.StartChecks;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.GroupConfig;
 import java.util.Collection;
@@ -56,16 +56,16 @@ final class SecondGroupGuard {
             String warning = "the settings let " + needed + " found the group, but they are no longer a majority of its"
                     + " voters. With empty disks, they could found a second group. Start " + context.self()
                     + " with join from now on, or with an autopilot";
-            context.obstacles().report(Obstacles.Kind.MINORITY_CAN_FOUND, warning);
+            context.problems().report(HealthProblems.Kind.MINORITY_CAN_FOUND, warning);
             LOG.warn("{}: {}", context.name(), warning);
         } else if (!isAtRisk && warns) {
-            context.obstacles().clear(Obstacles.Kind.MINORITY_CAN_FOUND);
+            context.problems().clear(HealthProblems.Kind.MINORITY_CAN_FOUND);
         }
         warns = isAtRisk;
     }
 
     /** Throws if the report of another group shows that the group of this replica is a second one. */
-    void requireFirst(Greeting report) {
+    void requireFirst(Hello report) {
         if (mayBeSecond() && isRelated(report) && hasOutgrownFounders(report) && isReal(report)) {
             stored.setRival(report.from());
             // If this write fails, the peer reports its group again after the restart.
@@ -82,17 +82,17 @@ final class SecondGroupGuard {
     }
 
     /** Returns whether the other group has had the founders of this one, or has them now, with other storages. */
-    boolean isRelated(Greeting report) {
+    boolean isRelated(Hello report) {
         return stored.isMember()
                 && hasOtherOrigin(report)
                 && (hasSameFounders(report) || founders().stream().allMatch(report::lists));
     }
 
-    private boolean hasSameFounders(Greeting report) {
+    private boolean hasSameFounders(Hello report) {
         return GroupSetup.asFormed(report.said().getGroup()).equals(group());
     }
 
-    private boolean hasOutgrownFounders(Greeting report) {
+    private boolean hasOutgrownFounders(Hello report) {
         List<String> voters = report.said().getVotersList();
         return !voters.isEmpty()
                 && !isMajority(founders().stream().map(PeerId::value).toList(), voters);
@@ -102,13 +102,13 @@ final class SecondGroupGuard {
      * A member without a leader may only be left over from a group that the operator has given up. It counts if a single
      * lost disk explains the second group, because that is an ordinary accident.
      */
-    private boolean isReal(Greeting report) {
+    private boolean isReal(Hello report) {
         return report.said().getHasLeader()
                 || (hasSameFounders(report) && setup.foundersIfEmpty().size() == 1);
     }
 
     /** A later history of the same group has the same id. */
-    private boolean hasOtherOrigin(Greeting report) {
+    private boolean hasOtherOrigin(Hello report) {
         return report.said().getGroupId() != context.identity().groupId()
                 || stored.record().contradicts(report.record());
     }

@@ -3,9 +3,9 @@
 package io.consenso.runtime.internal.member;
 
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.PeerStorages;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 
@@ -25,10 +25,10 @@ public final class StorageFence {
     private final GroupSetup<?> setup;
     private final StoredState stored;
     private final PeerStorages peers;
-    private final Invitations invitations;
+    private final JoinHandshake invitations;
     private final GroupIdInquiry inquiry;
 
-    StorageFence(ReplicaContext context, GroupSetup<?> setup, StoredState stored, Invitations invitations) {
+    StorageFence(ReplicaContext context, GroupSetup<?> setup, StoredState stored, JoinHandshake invitations) {
         this.context = context;
         this.setup = setup;
         this.stored = stored;

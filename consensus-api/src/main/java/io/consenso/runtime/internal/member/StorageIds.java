@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.member;
 import io.consenso.Membership;
 import io.consenso.Membership.Member;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.FoundingRecord;
+import io.consenso.runtime.internal.core.log.FoundingRecord;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;

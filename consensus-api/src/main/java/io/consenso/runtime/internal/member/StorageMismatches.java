@@ -5,11 +5,11 @@ package io.consenso.runtime.internal.member;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.FoundingRecord;
-import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.PeerStorages;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.core.log.FoundingRecord;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -28,8 +28,8 @@ public final class StorageMismatches {
     private final StoredState stored;
     private final PeerStorages peers;
     private final FrameSender frames;
-    private final Introductions introductions;
-    private final Adoption adoption;
+    private final Handshakes introductions;
+    private final StorageIdUpgrade adoption;
     private volatile Optional<String> advice = Optional.empty();
     private boolean isLogged;
 
@@ -38,8 +38,8 @@ public final class StorageMismatches {
             GroupSetup<?> setup,
             StoredState stored,
             FrameSender frames,
-            Introductions introductions,
-            Adoption adoption) {
+            Handshakes introductions,
+            StorageIdUpgrade adoption) {
         this.context = context;
         this.setup = setup;
         this.stored = stored;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.member;
 
-import static io.consenso.runtime.internal.log.FoundingRecord.NONE;
+import static io.consenso.runtime.internal.core.log.FoundingRecord.NONE;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -10,7 +10,7 @@ import io.consenso.Role;
 import io.consenso.Version;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.PeerStorages;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.wire.Envelope;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 /**
  * Lets the leader log the storage ids that the members lack: that of a founder without which the group was formed, and
- * the result of an {@link Adoption}. Loop lane only.
+ * the result of an {@link StorageIdUpgrade}. Loop lane only.
  *
  * <p>One entry is sufficient. It only adds votes, and a quorum keeps its size, so old and new quorums overlap. No entry
  * changes an id.
@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  */
 public final class StorageNaming implements Duty {
     private final PeerStorages peers;
-    private final Invitations invitations;
-    private final Adoption adoption;
+    private final JoinHandshake invitations;
+    private final StorageIdUpgrade adoption;
     private final VersionAgreement versions;
     private final Supplier<Version> version;
 
@@ -52,7 +52,7 @@ public final class StorageNaming implements Duty {
     }
 
     /** Invites a late founder, and records its answer. */
-    public void onGreeting(Greeting greeting, Progress progress) {
+    public void onGreeting(Hello greeting, Progress progress) {
         PeerId from = greeting.from();
         boolean isLate = adoption.isOpen() ? adoption.awaitsEntryOf(greeting) : lacksId(from);
         if (progress.role() != Role.LEADER || !isLate) {

@@ -8,7 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;

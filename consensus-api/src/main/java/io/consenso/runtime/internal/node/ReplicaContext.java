@@ -35,7 +35,7 @@ public record ReplicaContext(
         boolean postponesSnapshots,
         Callbacks callbacks,
         KnownIdentity identity,
-        Obstacles obstacles) {
+        HealthProblems problems) {
     /** A leader that stops waits at most this long until another replica leads. */
     public static final long HAND_OVER_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 

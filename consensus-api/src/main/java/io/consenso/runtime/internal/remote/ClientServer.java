@@ -12,13 +12,13 @@ import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.loop.Ordering;
+import io.consenso.runtime.internal.core.request.Admission;
+import io.consenso.runtime.internal.core.request.Read;
+import io.consenso.runtime.internal.core.request.RemoteSessions;
+import io.consenso.runtime.internal.loop.ProposalBatcher;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.request.Admission;
-import io.consenso.runtime.internal.request.Read;
-import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.snapshot.SnapshotServer;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.CommandBlock;
@@ -138,7 +138,7 @@ public final class ClientServer implements Transport.Receiver {
     private Optional<Runnable> acquire(PeerId client, long bytes) {
         return context.node()
                 .clientMemory()
-                .tryAcquire(client, Kind.COMMANDS, memory, bytes + Ordering.BLOCK_COST_BYTES);
+                .tryAcquire(client, Kind.COMMANDS, memory, bytes + ProposalBatcher.BLOCK_COST_BYTES);
     }
 
     @Override

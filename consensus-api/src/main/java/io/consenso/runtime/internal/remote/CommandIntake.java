@@ -3,9 +3,9 @@
 package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.Host;

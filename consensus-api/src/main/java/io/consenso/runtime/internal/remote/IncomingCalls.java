@@ -24,7 +24,7 @@ final class IncomingCalls {
     private final MemberChannel channel;
     private final AdminCalls admin;
     private final Supplier<Progress> progress;
-    private final Tickets tickets = new Tickets();
+    private final RequestDeduplicator tickets = new RequestDeduplicator();
 
     IncomingCalls(ReplicaContext context, MemberChannel channel, AdminCalls admin, Supplier<Progress> progress) {
         this.context = context;

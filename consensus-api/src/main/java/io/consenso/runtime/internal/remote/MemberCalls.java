@@ -9,8 +9,8 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.MemberChannel;
-import io.consenso.runtime.internal.node.Obstacles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientReply;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Forwards administrative requests to the leader or to another member. A call first asks for one of the {@link Tickets}.
+ * Forwards administrative requests to the leader or to another member. A call first asks for one of the {@link RequestDeduplicator}.
  * Until it has one, nothing is executed, so it can follow a new leader. Then it stays with the issuer. Thread-safe.
  *
  * <p>The caller asks for a ticket every 200 ms, and only a member gets an answer. The receiver remembers the last 1,024
@@ -189,11 +189,11 @@ public final class MemberCalls implements Transport.Receiver {
     /** Any progress shows that the obstacle has ended, long before the notices are missed. */
     private void onUndeliverable(PeerId from, String reason) {
         Progress before = loop.progress();
-        Obstacles.Kind kind = before.leader().equals(Optional.of(from))
-                ? Obstacles.Kind.ENTRIES_DO_NOT_ARRIVE
-                : Obstacles.Kind.PEER_CANNOT_SEND;
+        HealthProblems.Kind kind = before.leader().equals(Optional.of(from))
+                ? HealthProblems.Kind.ENTRIES_DO_NOT_ARRIVE
+                : HealthProblems.Kind.PEER_CANNOT_SEND;
         long commitIndex = before.commitIndex();
-        if (context.obstacles().report(kind, from, reason, () -> loop.progress().commitIndex() == commitIndex)) {
+        if (context.problems().report(kind, from, reason, () -> loop.progress().commitIndex() == commitIndex)) {
             LOG.warn("{}: {}", context.name(), ForeignText.line(reason));
         }
     }

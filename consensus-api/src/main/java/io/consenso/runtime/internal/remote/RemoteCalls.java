@@ -3,9 +3,9 @@
 package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.request.RemoteSessions;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;

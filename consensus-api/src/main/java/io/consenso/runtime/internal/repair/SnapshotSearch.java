@@ -7,7 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Progress.Fetch;
-import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.core.log.FrameSender;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.repair;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
-import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.spi.Log;
 import java.util.List;
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.replica;
 
-import io.consenso.runtime.internal.log.MemberKind;
+import io.consenso.runtime.internal.core.log.MemberKind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.wire.Format;

@@ -27,14 +27,14 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
                 || parts.loop.progress().leader().isEmpty();
         Optional<String> given =
                 advice.get().or(() -> parts.loop.engine().storageAdvice().filter(text -> isCutOff));
-        return joined(joined(given, context.obstacles().explanations()), ofFeatures())
+        return joined(joined(given, context.problems().explanations()), ofFeatures())
                 .map(text -> problem + "; " + text)
                 .orElse(problem);
     }
 
     /** Returns what an operator should know even if the replica is ready. */
     Optional<String> allAdvice() {
-        return joined(joined(advice.get(), context.obstacles().warnings()), ofFeatures());
+        return joined(joined(advice.get(), context.problems().warnings()), ofFeatures());
     }
 
     private Optional<String> ofFeatures() {
@@ -87,7 +87,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
                 .progress()
                 .fetch()
                 .map(fetch -> "fetches a snapshot from " + fetch.from())
-                .or(context.obstacles()::problem)
+                .or(context.problems()::problem)
                 .or(this::lag);
     }
 

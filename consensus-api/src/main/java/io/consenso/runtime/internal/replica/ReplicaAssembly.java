@@ -13,27 +13,27 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.StartChecks;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.request.Admission;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
-import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.LogTail;
-import io.consenso.runtime.internal.log.ReplicaLog;
-import io.consenso.runtime.internal.log.StartChecks;
-import io.consenso.runtime.internal.log.StoredState;
-import io.consenso.runtime.internal.loop.Gathering;
 import io.consenso.runtime.internal.loop.LoopLane;
 import io.consenso.runtime.internal.loop.LoopLane.Place;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.loop.RequestCoalescer;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.VirtualCallers;
 import io.consenso.runtime.internal.remote.ClientServer;
 import io.consenso.runtime.internal.remote.MemberCalls;
 import io.consenso.runtime.internal.remote.ServedReplica;
-import io.consenso.runtime.internal.request.Admission;
-import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
@@ -115,7 +115,7 @@ final class ReplicaAssembly {
                 options.unsyncedBytesMax(),
                 context.node().cachedBytes());
         lane = new LoopLane(context);
-        requests = new LocalRequests(context, new Gathering(context, lane));
+        requests = new LocalRequests(context, new RequestCoalescer(context, lane));
         submitting = context.host().lightLane(context.name() + "-callers");
         virtualCallers = new VirtualCallers(
                 context.host(),

@@ -7,8 +7,8 @@ import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.internal.metrics.SampledLatency;
+import io.consenso.runtime.internal.core.request.RequestCounts;
 import io.consenso.runtime.internal.feed.Feed;
-import io.consenso.runtime.internal.request.RequestCounts;
 import io.consenso.spi.SnapshotStore;
 import java.util.Optional;
 

@@ -9,10 +9,10 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Progress.Fetch;
+import io.consenso.runtime.internal.core.log.MemberKind;
 import io.consenso.runtime.internal.files.DirectoryFetch;
-import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.Backoff;
-import io.consenso.runtime.internal.node.Obstacles;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -45,7 +45,7 @@ public final class SnapshotTransfer {
     private static final int UNANSWERED_MAX = 2;
 
     private final String name;
-    private final Obstacles obstacles;
+    private final HealthProblems obstacles;
     private final MemberKind kind;
     private final IntactSnapshots store;
     private final Host host;
@@ -93,7 +93,7 @@ public final class SnapshotTransfer {
             Consumer<Stored> onFetched,
             Consumer<Fetch> onFailed) {
         name = context.name();
-        obstacles = context.obstacles();
+        obstacles = context.problems();
         this.kind = kind;
         this.store = store;
         host = context.host();
@@ -363,7 +363,7 @@ public final class SnapshotTransfer {
 
     private void failed(String step, IOException cause) {
         String text = step + " failed; retrying (" + cause + "). If this lasts, enlarge or replace the disk";
-        if (obstacles.report(Obstacles.Kind.FETCH_FAILS, text)) {
+        if (obstacles.report(HealthProblems.Kind.FETCH_FAILS, text)) {
             LOG.warn("{}: {}", name, text, cause);
         }
     }

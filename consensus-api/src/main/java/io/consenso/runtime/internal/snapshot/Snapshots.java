@@ -3,9 +3,9 @@
 package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.MemberKind;
 import io.consenso.runtime.internal.files.FileCheck;
-import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;

@@ -9,7 +9,7 @@ import io.consenso.Role;
 import io.consenso.Version;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.time.GroupClock.Reading;

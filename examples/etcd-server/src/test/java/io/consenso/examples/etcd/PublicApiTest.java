@@ -96,7 +96,7 @@ class PublicApiTest {
     interface Offender {
         default Object[] use(Replica.Builder builder) {
             return new Object[] {
-                builder.joinOrFound(), ForeignText.class, io.consenso.runtime.internal.request.Reads.class
+                builder.joinOrFound(), ForeignText.class, io.consenso.runtime.internal.core.request.Reads.class
             };
         }
     }

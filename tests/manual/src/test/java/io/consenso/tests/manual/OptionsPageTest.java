@@ -158,9 +158,9 @@ class OptionsPageTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            replies that a group stores,   runtime.internal.request.ReplyMemory,        BYTES_MAX
-            stored replies of an idle,     runtime.internal.request.Sessions,           REPLY_MILLIS_MAX
-            sessions of a group,           runtime.internal.request.Sessions,           SESSIONS_MAX
+            replies that a group stores,   runtime.internal.core.request.ReplyMemory,        BYTES_MAX
+            stored replies of an idle,     runtime.internal.core.request.Sessions,           REPLY_MILLIS_MAX
+            sessions of a group,           runtime.internal.core.request.Sessions,           SESSIONS_MAX
             the message of Rejected,       ConsensusException$Rejected,                 MESSAGE_LENGTH_MAX
             members of a Multi-Paxos,      paxos.internal.wire.Ballot,                  MEMBERS_MAX
             peers of a node,               transport.netty.internal.connection.HandshakeRules,              PEERS_MAX

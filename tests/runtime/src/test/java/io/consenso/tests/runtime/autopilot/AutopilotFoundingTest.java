@@ -12,7 +12,7 @@ import io.consenso.Standing.Phase;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.runtime.Backup;
-import io.consenso.runtime.internal.member.Greeting;
+import io.consenso.runtime.internal.member.Hello;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -218,7 +218,7 @@ class AutopilotFoundingTest extends PilotedTest {
 
     private static boolean isOfMember(Bytes introduction) {
         try {
-            return Greeting.parse(n(1), Envelope.parse(introduction)).said().getMember();
+            return Hello.parse(n(1), Envelope.parse(introduction)).said().getMember();
         } catch (MalformedFrameException e) {
             throw new AssertionError(e);
         }

@@ -10,7 +10,7 @@ import io.consenso.Role;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.member.Greeting;
+import io.consenso.runtime.internal.member.Hello;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -92,7 +92,7 @@ class ManyGroupsTest extends EngineTest {
                         new String[] {String[].class.getName()});
         return histogram
                 .lines()
-                .filter(line -> line.contains(" " + Greeting.class.getName()))
+                .filter(line -> line.contains(" " + Hello.class.getName()))
                 .mapToLong(line -> Long.parseLong(line.trim().split(" +", -1)[1]))
                 .sum();
     }

@@ -1,0 +1,97 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.core.log;
+
+import io.consenso.Role;
+import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
+
+/**
+ * Tells the engine of a leader how long its disk lags: it completes no write, although the other replicas have committed
+ * an entry that waits for it. The engine hands over after an election timeout.
+ *
+ * <p>Equally slow disks lag behind each other by up to the duration of a write, and a new leader would not help. Twice
+ * the time that a commit takes therefore does not count. Loop lane only.
+ */
+public final class DiskLag {
+    private static final long NONE = -1;
+
+    private final ReplicaLog log;
+    private final long electionTimeoutNanos;
+
+    private long lastIndex;
+    private long commitIndex;
+
+    // One entry at a time is timed from its append to its commit.
+    private long timedIndex = NONE;
+    private long timedSince;
+    private long commitNanos = NONE;
+
+    private boolean isLagging;
+    private long diskMovedAt;
+    private long lagNanos;
+    private long countedUntil;
+
+    public DiskLag(ReplicaLog log, long electionTimeoutNanos) {
+        this.log = log;
+        this.electionTimeoutNanos = electionTimeoutNanos;
+    }
+
+    /** Reports the lag, if there is one. Call it after the inputs of a run. */
+    public void report(Engine<?> engine, long nowNanos) {
+        // A write without a sync can begin and end at the same reading of the clock.
+        isLagging = isLagging && !log.isWritten() && diskMovedAt == lastMoveOfDisk(nowNanos);
+        if (isLagging) {
+            // After a pause of the process, the report of a completed write may still be on its way.
+            lagNanos += Math.min(nowNanos - countedUntil, electionTimeoutNanos / 2);
+            countedUntil = nowNanos;
+            if (lagNanos > 2 * commitNanos) {
+                engine.blockedByDisk(lagNanos - 2 * commitNanos);
+            }
+        }
+    }
+
+    /** Follows the engine after a poll. Returns when the loop must run again. */
+    public long follow(Progress progress, long newLastIndex, long nowNanos) {
+        if (progress.role() == Role.LEADER) {
+            timeCommits(progress.commitIndex(), newLastIndex, nowNanos);
+            if (!isLagging && commitNanos != NONE) {
+                detect(progress.commitIndex(), nowNanos);
+            }
+        } else {
+            isLagging = false;
+            timedIndex = NONE;
+            commitNanos = NONE;
+        }
+        lastIndex = newLastIndex;
+        commitIndex = progress.commitIndex();
+        return isLagging ? nowNanos + electionTimeoutNanos / 4 : Long.MAX_VALUE;
+    }
+
+    private void timeCommits(long newCommitIndex, long newLastIndex, long nowNanos) {
+        if (timedIndex != NONE && newCommitIndex >= timedIndex) {
+            timedIndex = NONE;
+            commitNanos = nowNanos - timedSince;
+        }
+        if (timedIndex == NONE && newLastIndex > lastIndex) {
+            timedIndex = newLastIndex;
+            timedSince = nowNanos;
+        }
+    }
+
+    private void detect(long newCommitIndex, long nowNanos) {
+        boolean hasChanged = newCommitIndex > commitIndex || diskMovedAt != lastMoveOfDisk(nowNanos);
+        diskMovedAt = lastMoveOfDisk(nowNanos);
+        if (hasChanged && !log.isWritten() && log.tail().isUnsyncedBelow(newCommitIndex)) {
+            isLagging = true;
+            lagNanos = 0;
+            countedUntil = nowNanos;
+            // The last timed entry may be older than the slowness of the disks.
+            commitNanos = Math.max(commitNanos, nowNanos - diskMovedAt);
+        }
+    }
+
+    private long lastMoveOfDisk(long nowNanos) {
+        return nowNanos - log.hangingNanos(nowNanos);
+    }
+}

@@ -1,0 +1,248 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.core.request;
+
+import io.consenso.Bytes;
+import io.consenso.RequestFuture;
+import io.consenso.internal.calls.Leases;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.spi.MemoryBudget;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The commands and queries that were submitted on this replica. Wakes the loop lane for them. Any thread. */
+public final class LocalRequests {
+    /** Where the current thread submits a batch. */
+    private static final ThreadLocal<@Nullable LocalRequests> BATCH = new ThreadLocal<>();
+
+    /** How often the loop lane looks for lost messages while requests are open. */
+    private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** Requests that expire within this time share one run of the loop lane. */
+    static final long PRECISION_NANOS = Duration.ofMillis(20).toNanos();
+
+    static {
+        // A replica applies and restores in a batch, so it needs no other note on the thread.
+        Leases.declareWith(() -> {
+            LocalRequests caller = BATCH.get();
+            if (caller != null && caller.turns() == null) {
+                caller.whenLeasesDeclared.run();
+            }
+        });
+    }
+
+    private final Proposals proposals;
+    private final OwnSession session;
+    private final Reads reads;
+    private final RemoteSessions remote;
+    private final RequestCounts counts = new RequestCounts();
+    private final Consumer<Wake> loop;
+    private Runnable whenLeasesDeclared = () -> {};
+
+    /** Whether and how the loop lane must run for a new request. */
+    public enum Wake {
+        /** The loop lane need not run, or the end of a batch will wake it. */
+        NONE,
+
+        /** The loop lane already knows that requests are waiting. */
+        JOINS,
+        /** The loop lane must run soon. Until then, more requests may join. */
+        SOON,
+        /** The loop lane may run immediately, because there are no other requests to wait for. */
+        NOW
+    }
+
+    /** Whether the loop lane was woken for waiting requests of one kind. The lock of these requests guards it. */
+    static final class Announcement {
+        private boolean isMade;
+
+        /** Whether the last answer was for several requests. Their callers probably return together. */
+        private volatile boolean wasShared;
+
+        /** Records how many requests were answered together. Needs no lock. */
+        void answered(int count) {
+            if (wasShared != (count > 1)) {
+                wasShared = count > 1;
+            }
+        }
+
+        /**
+         * Returns how the loop lane must be woken for a new request.
+         *
+         * @param isFirst whether no other request waits for the loop lane
+         * @param isAlone whether no other request is unanswered
+         * @param isBatch whether {@link #endBatch} follows
+         */
+        Wake add(boolean isFirst, boolean isAlone, boolean isBatch) {
+            isMade &= !isFirst;
+            Wake wake = isBatch ? Wake.NONE : isMade ? Wake.JOINS : isAlone && !wasShared ? Wake.NOW : Wake.SOON;
+            isMade |= !isBatch;
+            return wake;
+        }
+
+        /** Returns whether the loop lane must be woken for the requests of a batch, if any of them still wait. */
+        boolean endBatch(boolean isWaiting) {
+            boolean isNews = isWaiting && !isMade;
+            isMade = true;
+            return isNews;
+        }
+    }
+
+    /** An action that submits requests. */
+    public interface Action<E extends Exception> {
+        void run() throws E;
+    }
+
+    public LocalRequests(ReplicaContext context, Consumer<Wake> loop) {
+        ReplicaOptions options = context.options();
+        MemoryBudget budget = context.node().budget();
+        context.node().optionMemory().started(context);
+        proposals = new Proposals(options.pendingCommandsMax(), options.pendingBytesMax(), budget, context.callbacks());
+        proposals.onSample(deadline ->
+                counts.commands().record(context.deadline(context.host().nanoTime()) - deadline));
+        session = new OwnSession(
+                context.host().random().nextLong(), options.sessionTtl().toMillis());
+        reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
+        remote = new RemoteSessions(context, counts);
+        this.loop = loop;
+    }
+
+    public RequestCounts counts() {
+        return counts;
+    }
+
+    /** Returns the commands without a reply. */
+    public Proposals proposals() {
+        return proposals;
+    }
+
+    /** Returns the session of the commands. */
+    public OwnSession session() {
+        return session;
+    }
+
+    /** Returns the queries without a reply. */
+    public Reads reads() {
+        return reads;
+    }
+
+    /** Returns the sessions of the remote clients that send their commands to this replica. */
+    public RemoteSessions remote() {
+        return remote;
+    }
+
+    /** Returns what completes the futures of the application for the apply lane. Null unless this replica renews leases. */
+    public @Nullable CallbackTurns turns() {
+        return proposals.turns();
+    }
+
+    /** Sets what {@link Leases#declare} does while there are no {@link #turns}. Call it before the replica starts. */
+    public void onLeasesDeclared(Runnable action) {
+        whenLeasesDeclared = action;
+    }
+
+    /** Returns the future for a request of the calling thread. */
+    public CompletableFuture<Bytes> newFuture() {
+        CompletableFuture<Bytes> future = new RequestFuture<>();
+        if (turns() != null && LibraryCalls.isDirect()) {
+            // The reply may come before the call returns, and must keep its place among those of the library.
+            RequestFuture.markAsOfLibrary(future);
+        }
+        return future;
+    }
+
+    public void propose(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {
+        requireRoom(!RequestFuture.isOfLibrary(future));
+        announce(proposals.add(command, future, deadlineNanos, isBatch()));
+    }
+
+    /** Submits a query that needs a read index. */
+    public void query(Read read) {
+        requireRoom(read.isOfApplication());
+        announce(reads.add(read, isBatch()));
+    }
+
+    /** Submits a query that needs no read index. The loop lane only checks its deadline. */
+    public void queryLocally(Read read) {
+        requireRoom(read.isOfApplication());
+        loop.accept(reads.addLocal(read) ? Wake.NOW : Wake.NONE);
+    }
+
+    private void requireRoom(boolean isOfApplication) {
+        CallbackTurns turns = turns();
+        if (turns != null && isOfApplication) {
+            turns.requireRoom();
+        }
+    }
+
+    /** The apply lane may have ended the batch of a slow callback before the request was added. */
+    private void announce(Wake wake) {
+        loop.accept(wake == Wake.NONE && turns() != null && !isBatch() ? Wake.SOON : wake);
+    }
+
+    /** Lets the loop lane run without a new request. The run may take the short path. */
+    public void wakeLoop() {
+        loop.accept(Wake.NOW);
+    }
+
+    /** Runs the action and wakes the loop lane once for all requests that it submits. */
+    public <E extends Exception> void batch(Action<E> action) throws E {
+        LocalRequests outer = BATCH.get();
+        if (outer == this) {
+            action.run();
+            return;
+        }
+        BATCH.set(this);
+        try {
+            action.run();
+        } finally {
+            BATCH.set(outer);
+            boolean hasCommands = proposals.endBatch();
+            if (reads.endBatch() || hasCommands) {
+                loop.accept(Wake.NOW);
+            }
+        }
+    }
+
+    /** Returns whether the calling thread is in a batch, as the callbacks that hold up the apply lane are. */
+    public boolean isBatch() {
+        CallbackTurns turns = turns();
+        return BATCH.get() == this || (turns != null && turns.isCallerAwaited());
+    }
+
+    /** Returns this replica's next commands, or a request to open a session if it has none. Loop lane. */
+    public Optional<CommandBlock> takeCommands(long nowNanos, int bytesMax) {
+        if (session.mustAsk(nowNanos)) {
+            return Optional.of(CommandBlock.open(session.request()));
+        }
+        long id = session.id();
+        return id == 0 ? Optional.empty() : proposals.take(id, bytesMax);
+    }
+
+    public int count() {
+        return proposals.count() + reads.count();
+    }
+
+    /**
+     * Returns when the loop lane must run for the open requests, or {@link Long#MAX_VALUE}. Loop lane.
+     *
+     * @param slowdown how often the speed of the replica's timers is halved
+     */
+    public long wakeAt(long nowNanos, int slowdown) {
+        if (isIdle()) {
+            return Long.MAX_VALUE;
+        }
+        long dueAt = Math.min(proposals.dueAt(), reads.dueAt());
+        return Math.max(nowNanos + PRECISION_NANOS, Math.min(nowNanos + (CHECK_NANOS << slowdown), dueAt));
+    }
+
+    public boolean isIdle() {
+        return proposals.isIdle() && reads.isIdle();
+    }
+}

@@ -1,0 +1,166 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.core.request;
+
+import io.consenso.Bytes;
+import io.consenso.ReadMode;
+import io.consenso.ReplicatedState;
+import io.consenso.RequestFuture;
+import io.consenso.StateView;
+import io.consenso.internal.metrics.SampledLatency;
+import io.consenso.internal.query.RunningQuery;
+import io.consenso.spi.Host;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A query and the future for its reply. */
+public final class Read {
+    /** The future with one callback, and the other objects of a query. */
+    private static final int QUERY_COST_BYTES = 192;
+
+    private static final CompletableFuture<Bytes> DONE = CompletableFuture.completedFuture(Bytes.EMPTY);
+
+    private final Bytes query;
+    private @Nullable Function<StateView, Bytes> function;
+    private @Nullable Runnable atBarrier;
+    final boolean trustsLease;
+    private final @Nullable Remote remote;
+    final long deadlineNanos;
+
+    /** Replaced by {@link #DONE} after it is done. Not volatile: a thread may see either, and fences are dear. */
+    private CompletableFuture<Bytes> future;
+
+    /** The thread that runs the callbacks of the future now. Not volatile, because it is only logged. */
+    @Nullable
+    Thread completer;
+
+    // Written under the lock of the Reads.
+    boolean hasLeft;
+    boolean isOverdue;
+    boolean isSampled;
+
+    private long beganNanos;
+    private boolean hasOwnDeadline;
+
+    /**
+     * What is special about the query of a remote client. The server for clients limits such queries, so they take no place
+     * of a local one.
+     *
+     * @param check throws if the query should not run any more
+     */
+    public record Remote(Runnable check, boolean renewsLease) {}
+
+    /** @param remote null for a query of this process */
+    public Read(
+            Bytes query,
+            boolean trustsLease,
+            @Nullable Remote remote,
+            CompletableFuture<Bytes> future,
+            long deadlineNanos) {
+        this.query = query;
+        this.trustsLease = trustsLease;
+        this.remote = remote;
+        this.future = future;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    public CompletableFuture<Bytes> future() {
+        return future;
+    }
+
+    /** Completes the future, and forgets it: a query stays in memory until the next sweep, but its answer must not. */
+    public void complete(Bytes reply) {
+        completer = Thread.currentThread();
+        future.complete(reply);
+        completer = null;
+        future = DONE;
+    }
+
+    /** Does the same as {@link #complete} with a failure. */
+    public void fail(Throwable thrown) {
+        completer = Thread.currentThread();
+        future.completeExceptionally(thrown);
+        completer = null;
+        future = DONE;
+    }
+
+    /** Returns the answer of the state machine. Apply lane. */
+    public Bytes runOn(ReplicatedState machine) {
+        if (remote != null) {
+            remote.check().run();
+        }
+        if (atBarrier != null) {
+            atBarrier.run();
+        }
+        return isBarrier() ? Bytes.EMPTY : machine.query(query);
+    }
+
+    /** Lets a barrier run a task on the apply lane. Call it before the barrier is submitted. */
+    public void runAtBarrier(@Nullable Runnable task) {
+        atBarrier = task;
+    }
+
+    /** Lets a function read the view, in place of the query. Call it before the query is submitted. */
+    public void readWith(@Nullable Function<StateView, Bytes> reader) {
+        function = reader;
+    }
+
+    /** Notes when the query has arrived, and in which mode. Call it before it is submitted. */
+    public void began(long nowNanos, ReadMode mode) {
+        beganNanos = nowNanos;
+        hasOwnDeadline = mode.timeout().isPresent();
+    }
+
+    /** Records the latency of some of the queries. */
+    public void measure(SampledLatency latency, Host host) {
+        if (isSampled && !isBarrier()) {
+            latency.record(host.nanoTime() - beganNanos);
+        }
+    }
+
+    /** Returns the answer of a view. */
+    public Bytes runOn(StateView view) {
+        if (remote != null) {
+            remote.check().run();
+        }
+        Function<StateView, Bytes> reader = function;
+        if (reader == null) {
+            return RunningQuery.run(future, () -> view.query(query));
+        }
+        // A function may have effects, such as an export. Only a deadline that it has asked for ends it.
+        return hasOwnDeadline ? RunningQuery.run(future, () -> reader.apply(view)) : reader.apply(view);
+    }
+
+    /** Returns whether its future can have callbacks of the application. */
+    public boolean isOfApplication() {
+        return !isRemote() && !RequestFuture.isOfLibrary(future);
+    }
+
+    /** Returns whether a remote client has said that its lease depends on the answer. */
+    public boolean renewsLease() {
+        return remote != null && remote.renewsLease();
+    }
+
+    boolean isRemote() {
+        return remote != null;
+    }
+
+    long cost() {
+        return (long) query.length() + QUERY_COST_BYTES;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an application may send the same bytes
+    public boolean isBarrier() {
+        return query == Reads.BARRIER;
+    }
+
+    boolean isLate(long nowNanos) {
+        return deadlineNanos - nowNanos <= 0;
+    }
+
+    /** Returns whether it needs no answer any more. */
+    public boolean isOver(long nowNanos) {
+        return isLate(nowNanos) || future.isDone();
+    }
+}

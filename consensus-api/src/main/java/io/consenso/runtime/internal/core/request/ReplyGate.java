@@ -1,0 +1,42 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.core.request;
+
+import io.consenso.PeerId;
+import io.consenso.runtime.proto.ClientResults;
+import java.util.List;
+
+/** The way by which the replies of applied entries leave a replica. It keeps their order. Apply lane only. */
+public interface ReplyGate {
+    /** Answers consecutive proposals of this replica, which the entry at this index has applied. */
+    void toProposals(long index, long firstSequence, List<Reply> replies);
+
+    /** Sends replies to a remote client. {@code results} has the other fields of the frame. */
+    void toClient(PeerId client, List<Reply> replies, ClientResults.Builder results);
+
+    /** Follows the end of an entry with commands or a seal. */
+    default void entryEnded(long index) {}
+
+    /** Call it before the proposals move to another session, which would apply unanswered ones again. */
+    default void sessionEnds() {}
+
+    /** Call it before a snapshot replaces the state. Its sessions then have the replies. */
+    default void stateEnds() {}
+
+    /** Returns a gate that passes all replies at once. */
+    static ReplyGate open(LocalRequests requests) {
+        Proposals proposals = requests.proposals();
+        RemoteSessions remote = requests.remote();
+        return new ReplyGate() {
+            @Override
+            public void toProposals(long index, long firstSequence, List<Reply> replies) {
+                proposals.answer(firstSequence, replies);
+            }
+
+            @Override
+            public void toClient(PeerId client, List<Reply> replies, ClientResults.Builder results) {
+                remote.sendResults(client, replies, results);
+            }
+        };
+    }
+}

@@ -1,0 +1,106 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.divergence;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.request.Reply;
+import io.consenso.spi.MalformedFrameException;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+
+/** Describes the first call of an entry whose outcome on this replica is not the sealed one. */
+final class DifferenceText {
+    private static final int TEXT_BYTES_MAX = 160;
+    private static final int HEX_BYTES_MAX = 32;
+
+    private DifferenceText() {}
+
+    /** Returns empty if the calls that both sides have kept do not show the difference. */
+    static Optional<String> find(EntryOutcome own, Bytes sealedCalls, PeerId self) throws MalformedFrameException {
+        SealReader reader = new SealReader(sealedCalls);
+        for (int i = 0; i < own.calls().size() && reader.hasMore(); i++) {
+            CallOutcome call = own.calls().get(i);
+            SealedCall sealed = SealedCall.read(reader);
+            if (!sealed.hasReplyOf(call) || !sealed.hasEffectsOf(call)) {
+                String subject = call.reply() == null
+                        ? "the call of " + call.subject().toUtf8() + "()"
+                        : "the command " + show(call.subject());
+                return Optional.of(subject + " in entry " + own.index() + " was acknowledged with " + reply(sealed)
+                        + count(sealed.effects().size()) + ", but " + self + " computes " + reply(call)
+                        + count(call.effects().size()) + firstOther(call, sealed));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String reply(SealedCall sealed) {
+        return switch (sealed.kind()) {
+            case SealWriter.REJECTED -> "a rejection";
+            case SealWriter.WHOLE -> "the reply " + show(sealed.reply());
+            case SealWriter.HASHED ->
+                "a reply of " + sealed.length() + " bytes with the hash "
+                        + HexFormat.of().formatHex(sealed.reply().toArray());
+            default -> "no reply";
+        };
+    }
+
+    private static String reply(CallOutcome call) {
+        Reply reply = call.reply();
+        return reply == null
+                ? "no reply"
+                : (reply.isRejection() ? "the rejection " : "the reply ") + show(reply.bytes());
+    }
+
+    private static String count(int effects) {
+        return effects == 0 ? "" : " and " + effects + (effects == 1 ? " change" : " changes");
+    }
+
+    private static String firstOther(CallOutcome call, SealedCall sealed) {
+        Set<Short> acknowledged = new HashSet<>(sealed.effects());
+        return call.effects().stream()
+                .filter(effect -> !acknowledged.contains((short) effect.hash()))
+                .findFirst()
+                .map(effect -> "; the first that differs is " + show(effect))
+                .orElse("");
+    }
+
+    private static String show(Effect effect) {
+        Bytes value = effect.value();
+        String shown = value == null ? ", removed" : " = " + show(value);
+        String name = ForeignText.line(effect.name(), TEXT_BYTES_MAX);
+        return switch (effect.kind()) {
+            case EVENT -> "the event" + shown.substring(2);
+            case TIMER ->
+                "the timer " + name
+                        + (value == null ? "" : " at " + effect.key().toLong()) + shown;
+            case LEASE -> "the lease timer " + name + " of " + effect.key().toLong() + " ms" + shown;
+            case ROW -> "the row " + show(effect.key()) + " of " + name + shown;
+            case CHANGES -> "a value for Effects.digest";
+        };
+    }
+
+    /** Shows text as text, eight other bytes as a number, and the rest in hexadecimal. */
+    static String show(Bytes bytes) {
+        Bytes first = bytes.slice(0, Math.min(bytes.length(), TEXT_BYTES_MAX));
+        String text = first.toUtf8();
+        // The cut may have split the last character.
+        boolean isText = text.chars()
+                .limit(first.length() < bytes.length() ? text.length() - 1 : text.length())
+                .noneMatch(c -> c == 0xfffd || (Character.isISOControl(c) && c != '\n' && c != '\r' && c != '\t'));
+        if (isText) {
+            return "'" + ForeignText.line(text) + "'" + rest(bytes, first);
+        } else if (bytes.length() == Long.BYTES) {
+            return Long.toString(bytes.toLong());
+        }
+        first = bytes.slice(0, Math.min(bytes.length(), HEX_BYTES_MAX));
+        return "0x" + HexFormat.of().formatHex(first.toArray()) + rest(bytes, first);
+    }
+
+    private static String rest(Bytes all, Bytes shown) {
+        return shown.length() < all.length() ? "... (" + all.length() + " bytes)" : "";
+    }
+}

@@ -1,0 +1,140 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.node;
+
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.spi.Host;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects what a replica retries without success, each with its cause and its remedy, for its health and its advice. A
+ * part reports an obstacle at each failed attempt. It ends when the part clears it, or some time after the last report.
+ * Thread-safe. Reading takes no lock, because virtual threads check the health.
+ */
+public final class HealthProblems {
+    private static final long LOG_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int SHOWN_MAX = 3;
+
+    private final Host host;
+
+    /** Replaced under the lock, and never changed. */
+    private volatile Map<Key, Obstacle> reported = Map.of();
+
+    /** Where an obstacle appears. */
+    private enum Effect {
+        /** The replica is not ready. */
+        STOPS,
+        /** The replica may be ready, because it serves. Another member or its own future is at risk. */
+        WARNS,
+        /** It appears only while the replica is not ready. */
+        EXPLAINS
+    }
+
+    /** What fails. The duration exceeds the longest pause between two attempts. */
+    public enum Kind {
+        ENTRIES_DO_NOT_ARRIVE(Effect.STOPS, 10),
+        FRAME_TOO_LONG(Effect.WARNS, 10),
+        CONNECTION_REFUSED(Effect.WARNS, 30),
+        SNAPSHOT_FAILS(Effect.WARNS, 3_600),
+        PEER_MISSES_LOG(Effect.WARNS, 600),
+        MINORITY_CAN_FOUND(Effect.WARNS, Integer.MAX_VALUE),
+        FETCH_FAILS(Effect.EXPLAINS, 600),
+        FOUNDING_WAITS(Effect.EXPLAINS, 30),
+        OTHER_GROUP(Effect.EXPLAINS, 30),
+        PEER_CANNOT_SEND(Effect.EXPLAINS, 10);
+
+        private final Effect effect;
+        private final long lastsNanos;
+
+        Kind(Effect effect, int lastsSeconds) {
+            this.effect = effect;
+            lastsNanos = Duration.ofSeconds(lastsSeconds).toNanos();
+        }
+    }
+
+    private record Key(Kind kind, @Nullable PeerId peer) {}
+
+    private record Obstacle(String text, BooleanSupplier holds, long atNanos, long loggedAtNanos) {}
+
+    public HealthProblems(Host host) {
+        this.host = host;
+    }
+
+    /** Reports a failed attempt. Returns true if the caller should log it, which is once a minute. */
+    public boolean report(Kind kind, String text) {
+        return report(kind, null, text, () -> true);
+    }
+
+    /** Reports a failed attempt with one peer. Returns true if the caller should log it. */
+    public boolean report(Kind kind, PeerId peer, String text) {
+        return report(kind, peer, text, () -> true);
+    }
+
+    /** Reports an obstacle that lasts while {@code holds} is true. Any thread calls that, so it must not wait. */
+    public synchronized boolean report(Kind kind, @Nullable PeerId peer, String text, BooleanSupplier holds) {
+        long now = host.nanoTime();
+        Key key = new Key(kind, peer);
+        Obstacle before = reported.get(key);
+        long loggedAt = before != null && now - before.loggedAtNanos() < LOG_PAUSE_NANOS ? before.loggedAtNanos() : now;
+        Map<Key, Obstacle> next = new LinkedHashMap<>(reported);
+        next.put(key, new Obstacle(ForeignText.line(text), holds, now, loggedAt));
+        reported = next;
+        return before == null || loggedAt != before.loggedAtNanos();
+    }
+
+    /** Ends the obstacles of this kind. */
+    public void clear(Kind kind) {
+        clearIf(key -> key.kind() == kind);
+    }
+
+    public void clear(Kind kind, PeerId peer) {
+        clearIf(new Key(kind, peer)::equals);
+    }
+
+    private synchronized void clearIf(Predicate<Key> hasEnded) {
+        if (reported.keySet().stream().anyMatch(hasEnded)) {
+            Map<Key, Obstacle> next = new LinkedHashMap<>(reported);
+            next.keySet().removeIf(hasEnded);
+            reported = next;
+        }
+    }
+
+    /** Returns what keeps this replica from following its group. */
+    public Optional<String> problem() {
+        return describe(effect -> effect == Effect.STOPS);
+    }
+
+    /** Returns what an operator should correct even if the replica is ready. */
+    public Optional<String> warnings() {
+        return describe(effect -> effect == Effect.WARNS);
+    }
+
+    /** Returns the possible causes of any problem, apart from {@link #problem}. */
+    public Optional<String> explanations() {
+        return describe(effect -> effect != Effect.STOPS);
+    }
+
+    private Optional<String> describe(Predicate<Effect> isWanted) {
+        if (reported.isEmpty()) {
+            return Optional.empty();
+        }
+        long now = host.nanoTime();
+        String text = reported.entrySet().stream()
+                .filter(each -> isWanted.test(each.getKey().kind().effect))
+                .filter(each -> now - each.getValue().atNanos() < each.getKey().kind().lastsNanos)
+                .map(Map.Entry::getValue)
+                .filter(obstacle -> obstacle.holds().getAsBoolean())
+                .map(Obstacle::text)
+                .limit(SHOWN_MAX)
+                .collect(Collectors.joining("; "));
+        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    }
+}
