@@ -4,12 +4,12 @@ package io.consenso.storage.rocksdb;
 
 import io.consenso.Internal;
 import io.consenso.spi.Storage;
-import io.consenso.storage.rocksdb.internal.directory.ClosedDirectory;
-import io.consenso.storage.rocksdb.internal.directory.Identity;
 import io.consenso.storage.rocksdb.internal.file.MissingFiles;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
-import io.consenso.storage.rocksdb.internal.space.StateVolume;
-import io.consenso.storage.rocksdb.internal.table.DatabaseRebuild;
+import io.consenso.storage.rocksdb.internal.log.directory.ClosedDirectory;
+import io.consenso.storage.rocksdb.internal.log.directory.Identity;
+import io.consenso.storage.rocksdb.internal.log.space.StateVolume;
+import io.consenso.storage.rocksdb.internal.log.table.DatabaseRebuild;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;

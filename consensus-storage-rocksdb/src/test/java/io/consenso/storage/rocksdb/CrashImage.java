@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
-import io.consenso.storage.rocksdb.internal.directory.Identity;
-import io.consenso.storage.rocksdb.internal.journal.JournalRecord;
-import io.consenso.storage.rocksdb.internal.journal.JournalScan;
-import io.consenso.storage.rocksdb.internal.journal.Segment;
-import io.consenso.storage.rocksdb.internal.journal.SegmentPool;
-import io.consenso.storage.rocksdb.internal.journal.SegmentReader;
+import io.consenso.storage.rocksdb.internal.log.directory.Identity;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalRecord;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalScan;
+import io.consenso.storage.rocksdb.internal.log.journal.Segment;
+import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
+import io.consenso.storage.rocksdb.internal.log.journal.SegmentReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

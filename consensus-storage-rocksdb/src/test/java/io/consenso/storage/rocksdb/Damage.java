@@ -3,8 +3,8 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.Bytes;
-import io.consenso.storage.rocksdb.internal.file.Blocks;
-import io.consenso.storage.rocksdb.internal.journal.JournalRecord;
+import io.consenso.storage.rocksdb.internal.log.file.Blocks;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalRecord;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

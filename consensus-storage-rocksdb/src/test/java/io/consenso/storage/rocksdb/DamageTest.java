@@ -11,7 +11,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
-import io.consenso.storage.rocksdb.internal.journal.JournalRecord;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalRecord;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

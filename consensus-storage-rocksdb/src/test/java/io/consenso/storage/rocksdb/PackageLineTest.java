@@ -13,6 +13,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import io.consenso.storage.rocksdb.internal.file.Logging;
+import io.consenso.storage.rocksdb.internal.state.budget.StateBudget;
 import io.consenso.storage.rocksdb.migration.Migration;
 import io.consenso.storage.rocksdb.migration.MigrationException;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
@@ -20,26 +21,27 @@ import io.consenso.testkit.PackageLineContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the packages of the storage are small and layered. */
+/** Checks that the packages of the storage are small and layered, and that they separate the log from the state. */
 class PackageLineTest extends PackageLineContract {
     private static final String STORAGE = "io.consenso.storage.rocksdb";
     private static final String INTERNAL = STORAGE + ".internal";
 
     private static final List<String> LINE = List.of(
             "file",
-            "budget",
-            "directory",
-            "space",
-            "format",
-            "journal",
-            "table",
-            "snapshot",
-            "group",
-            "upkeep",
-            "opening",
-            "rows",
-            "database",
-            "batch");
+            "log.file",
+            "log.directory",
+            "log.space",
+            "log.format",
+            "log.journal",
+            "log.table",
+            "log.snapshot",
+            "log.group",
+            "log.maintenance",
+            "log.opening",
+            "state.budget",
+            "state.rows",
+            "state.database",
+            "state.batch");
 
     /** Public types that cannot move, and that count as a part of the first package. */
     private static final Class<?>[] BASE = {
@@ -56,14 +58,39 @@ class PackageLineTest extends PackageLineContract {
     private static final DescribedPredicate<JavaClass> FIRST_LAYER =
             resideInAnyPackage(INTERNAL + "." + LINE.get(0), STORAGE + ".proto").or(belongToAnyOf(BASE));
 
+    private static final DescribedPredicate<JavaClass> LOG = resideInAPackage(INTERNAL + ".log..");
+    private static final DescribedPredicate<JavaClass> STATE =
+            resideInAnyPackage(INTERNAL + ".state..", STORAGE + ".state..");
+
     PackageLineTest() {
         super(STORAGE, LINE, BASE);
     }
 
     @Test
+    void theLogDoesNotImportTheState() {
+        noClasses().that(LOG).should().dependOnClassesThat(STATE).check(compiled());
+    }
+
+    @Test
+    void theStateDoesNotImportTheLog() {
+        assertImportsOnly(STATE, FIRST_LAYER.or(STATE));
+    }
+
+    /** The options of a storage limit the memory and the open files of the states in its directory. */
+    @Test
+    void theTopPackageKnowsOnlyTheBudgetOfTheState() {
+        noClasses()
+                .that()
+                .resideInAPackage(STORAGE)
+                .should()
+                .dependOnClassesThat(STATE.and(not(belongToAnyOf(StateBudget.class))))
+                .check(compiled());
+    }
+
+    @Test
     void onlyTheOpeningImportsTheMigrationAndNoLayerTheState() {
         DescribedPredicate<JavaClass> internal = resideInAPackage(INTERNAL + "..");
-        DescribedPredicate<JavaClass> opening = resideInAPackage(INTERNAL + ".opening");
+        DescribedPredicate<JavaClass> opening = resideInAPackage(INTERNAL + ".log.opening");
         assertImportsOnly(internal.and(not(opening)), FIRST_LAYER.or(internal));
         assertImportsOnly(opening, FIRST_LAYER.or(internal).or(belongToAnyOf(Migration.class)));
     }

@@ -14,7 +14,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage.GroupBatch;
-import io.consenso.storage.rocksdb.internal.file.Blocks;
+import io.consenso.storage.rocksdb.internal.log.file.Blocks;
 import io.consenso.testkit.trial.Seeds;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -3,10 +3,10 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.ConsensusException;
-import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
-import io.consenso.storage.rocksdb.internal.database.StateDatabase;
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
-import io.consenso.storage.rocksdb.internal.rows.Row;
+import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -3,9 +3,9 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
-import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
-import io.consenso.storage.rocksdb.internal.database.StateDatabase;
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
-import io.consenso.storage.rocksdb.internal.database.Tuning;
+import io.consenso.storage.rocksdb.internal.state.database.Tuning;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;

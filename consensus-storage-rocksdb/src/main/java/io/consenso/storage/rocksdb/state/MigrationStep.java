@@ -3,7 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
-import io.consenso.storage.rocksdb.internal.rows.Row;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

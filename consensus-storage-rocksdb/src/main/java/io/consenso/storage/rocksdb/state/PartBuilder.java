@@ -4,11 +4,11 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.MigratingState;
-import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
-import io.consenso.storage.rocksdb.internal.database.StateDatabase;
-import io.consenso.storage.rocksdb.internal.rows.Fields;
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
-import io.consenso.storage.rocksdb.internal.rows.Row;
+import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.rows.Fields;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;

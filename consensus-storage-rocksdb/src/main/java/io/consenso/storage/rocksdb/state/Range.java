@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;

@@ -4,9 +4,9 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.ForeignText;
 import io.consenso.MigratingState;
-import io.consenso.storage.rocksdb.internal.batch.IndexedBatch;
-import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
-import io.consenso.storage.rocksdb.internal.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import java.util.List;
 import org.slf4j.Logger;
 

@@ -3,7 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.ConsensusException;
-import io.consenso.storage.rocksdb.internal.rows.Fields;
+import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;

@@ -3,8 +3,8 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
-import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

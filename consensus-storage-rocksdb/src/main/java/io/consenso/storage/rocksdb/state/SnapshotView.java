@@ -4,9 +4,9 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.internal.query.RunningQuery;
-import io.consenso.storage.rocksdb.internal.batch.Scan;
-import io.consenso.storage.rocksdb.internal.database.StateDatabase;
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.batch.Scan;
+import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;

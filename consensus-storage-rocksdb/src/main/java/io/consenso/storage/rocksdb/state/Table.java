@@ -4,8 +4,8 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
-import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

@@ -3,9 +3,9 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.ConsensusException;
-import io.consenso.storage.rocksdb.internal.database.ColumnFamilies;
-import io.consenso.storage.rocksdb.internal.rows.Fields;
-import io.consenso.storage.rocksdb.internal.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.state.rows.Fields;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;

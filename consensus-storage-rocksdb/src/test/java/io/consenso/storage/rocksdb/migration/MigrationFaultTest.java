@@ -9,7 +9,7 @@ import io.consenso.storage.rocksdb.DiskFault.Kind;
 import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.FaultyDisk;
 import io.consenso.storage.rocksdb.FaultyDisk.Outcome;
-import io.consenso.storage.rocksdb.internal.directory.Identity;
+import io.consenso.storage.rocksdb.internal.log.directory.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static io.consenso.storage.rocksdb.state.ScriptedMachine.A;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.storage.rocksdb.internal.database.OwnChecksums;
+import io.consenso.storage.rocksdb.internal.state.database.OwnChecksums;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

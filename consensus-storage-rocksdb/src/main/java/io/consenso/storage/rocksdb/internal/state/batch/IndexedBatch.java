@@ -1,0 +1,265 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.batch;
+
+import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.rows.Gaps;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes that are not in RocksDB yet, with one save point. Those after it are sorted by key, and those before it are
+ * {@link BufferedRows}. These wait until there are enough, or until a scan, a view or a capture needs them. A
+ * deleted range hides older rows, and goes to RocksDB at the next save point.
+ *
+ * <p>RocksDB's own indexed batch rebuilds its whole index at each rollback, so an entry with many rejected commands would
+ * take quadratic time. Its iterators also must not be used across a write.
+ */
+public final class IndexedBatch {
+    private static final byte[] DELETION = new byte[0];
+    private static final int SMALL_BUFFER_DIVISOR = 16;
+
+    private final StateDatabase database;
+    private final Map<String, BufferedRows> saved = new HashMap<>();
+    private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
+    private final Map<String, Gaps> deleted = new HashMap<>();
+    private final EarlyDeletions early;
+
+    /** The families with {@link #unsaved} writes, so that a command does not pay for all others. */
+    private final List<String> written = new ArrayList<>();
+
+    private long savedBytes;
+    private long unsavedBytes;
+    private boolean expectsMigration;
+
+    public IndexedBatch(StateDatabase database) {
+        this.database = database;
+        early = new EarlyDeletions(database);
+    }
+
+    /** Keeps the buffer small, because commands wait while the first part of a migration writes it. */
+    public void setExpectsMigration(boolean expects) {
+        expectsMigration = expects;
+    }
+
+    public static boolean isDeletion(byte[] value) {
+        return value == DELETION;
+    }
+
+    /** Returns the rows of a range with all writes, also later ones. The stream is valid until the next save point. */
+    public Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range) {
+        return scan(family, range, () -> {});
+    }
+
+    /** Returns the rows of a range. {@code requireValid} throws if the stream may no longer be used. */
+    public Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range, Runnable requireValid) {
+        write(family);
+        Scan.Source stored = new Scan.Source() {
+            private long earlyPartsAtRead;
+
+            @Override
+            public void requireValid() {
+                requireValid.run();
+            }
+
+            @Override
+            public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
+                earlyPartsAtRead = early.parts();
+                return readSaved(family, keys, rowsMax, target);
+            }
+
+            @Override
+            public boolean hides(byte[] key) {
+                if (early.parts() != earlyPartsAtRead) {
+                    return get(family, key) == null;
+                }
+                return isInDeletedRange(family, key) && !unsaved(family).containsKey(key);
+            }
+        };
+        return Scan.of(stored, unsaved(family), range);
+    }
+
+    /** Reads like {@link StateDatabase#read}, but around the deleted ranges. The target is empty. */
+    private boolean readSaved(
+            String family, KeyRange range, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
+        Gaps ranges = deleted.get(family);
+        KeyRange rest = range;
+        while (!rest.isEmpty()) {
+            KeyRange gap = ranges == null ? null : ranges.next(rest, Gaps.LATEST);
+            if (gap == null) {
+                return database.read(null, family, rest, rowsMax, target);
+            }
+            database.read(null, family, rest.before(gap), rowsMax, target);
+            if (!target.isEmpty()) {
+                return true;
+            }
+            rest = rest.past(gap);
+        }
+        return false;
+    }
+
+    private boolean isInDeletedRange(String family, byte[] key) {
+        Gaps ranges = deleted.get(family);
+        return ranges != null && ranges.find(key) != null;
+    }
+
+    /** Returns the ranges that were deleted after the save point. The {@link #unsaved} writes in them still count. */
+    public List<KeyRange> deletedRanges(String family) {
+        Gaps ranges = deleted.get(family);
+        return ranges == null
+                ? List.of()
+                : ranges.all().stream().map(Gaps.Gap::keys).toList();
+    }
+
+    /** Returns the writes after the save point. See {@link #isDeletion}. */
+    public NavigableMap<byte[], byte[]> unsaved(String family) {
+        return unsaved.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
+    }
+
+    /** Returns false if a rejection of the command would not change this family. */
+    public boolean hasUnsaved(String family) {
+        return written.contains(family) || deleted.containsKey(family) || early.parts() > 0;
+    }
+
+    public byte @Nullable [] get(String family, byte[] key) {
+        byte[] value = unsaved(family).get(key);
+        if (value != null) {
+            return isDeletion(value) ? null : value;
+        }
+        return isInDeletedRange(family, key) ? null : getSaved(family, key);
+    }
+
+    /** Returns the value at the save point, unless {@link #deleteEarly} has removed it. */
+    public byte @Nullable [] getSaved(String family, byte[] key) {
+        BufferedRows buffered = saved.get(family);
+        Row row = buffered == null ? null : buffered.find(key);
+        return row == null ? database.get(null, family, key) : row.value;
+    }
+
+    /** Adds a write. Without a value, it deletes the key. */
+    public void put(String family, byte[] key, byte @Nullable [] value) {
+        putUncounted(family, key, value);
+        unsavedBytes += Row.size(key, value);
+    }
+
+    /** Adds a write that may differ between replicas, and so must not count towards the limit of a command. */
+    public void putUncounted(String family, byte[] key, byte @Nullable [] value) {
+        NavigableMap<byte[], byte[]> rows = unsaved(family);
+        if (rows.isEmpty() && !written.contains(family)) {
+            written.add(family);
+        }
+        rows.put(key, value == null ? DELETION : value);
+    }
+
+    /** Deletes the keys of a range, in a time that does not depend on their number. */
+    public void deleteRange(String family, KeyRange range) {
+        if (!range.isEmpty()) {
+            deleteUncounted(family, range);
+            unsavedBytes += Row.size(range.lower, range.upper);
+        }
+    }
+
+    /** Deletes the keys of a range that is not empty. See {@link #putUncounted}. */
+    public void deleteUncounted(String family, KeyRange range) {
+        range.partOf(unsaved(family)).clear();
+        deleteSaved(family, range);
+    }
+
+    /** Deletes the keys of a range that were written before the save point. Uncounted, like {@link #putUncounted}. */
+    public void deleteSaved(String family, KeyRange range) {
+        deleted.computeIfAbsent(family, name -> new Gaps()).add(range, 0, List.of());
+    }
+
+    /**
+     * Deletes keys that have no {@link #unsaved} write, and keeps nothing in the heap. The command must end with {@link
+     * #keepEarlyDeletions} or {@link #undoEarlyDeletions}.
+     */
+    public void deleteEarly(String family, List<byte[]> keys) {
+        write();
+        early.delete(family, keys);
+    }
+
+    /** Passes on the families and keys of {@link #deleteEarly} in parts. The follower may write and save. */
+    public void keepEarlyDeletions(BiConsumer<String, List<byte[]>> follower) {
+        early.end(follower);
+    }
+
+    /** Does nothing if they were kept. */
+    public void undoEarlyDeletions() {
+        early.undo();
+    }
+
+    public long unsavedBytes() {
+        return unsavedBytes;
+    }
+
+    /** Sets the save point. Writes a full buffer at once, which no view can notice: views are taken between entries. */
+    public void save() {
+        if (!deleted.isEmpty()) {
+            deleted.keySet().forEach(this::saveDeletedRanges);
+        }
+        for (int i = 0; i < written.size(); i++) {
+            save(written.get(i));
+        }
+        rollBack();
+        if (savedBytes >= database.bufferBytes() / (expectsMigration ? SMALL_BUFFER_DIVISOR : 1)) {
+            write();
+        }
+    }
+
+    private void saveDeletedRanges(String family) {
+        write(family);
+        deletedRanges(family).forEach(range -> database.deleteRange(family, range));
+    }
+
+    private void save(String family) {
+        unsaved(family).forEach((key, value) -> {
+            var row = new Row(key, isDeletion(value) ? null : value);
+            saved.computeIfAbsent(family, name -> new BufferedRows()).add(row);
+            savedBytes += row.heapBytes();
+        });
+    }
+
+    /** Undoes the writes after the save point. */
+    public void rollBack() {
+        while (!written.isEmpty()) {
+            unsaved(written.remove(written.size() - 1)).clear();
+        }
+        if (!deleted.isEmpty()) {
+            deleted.clear();
+        }
+        unsavedBytes = 0;
+    }
+
+    /** Forgets the saved writes to a column family. */
+    public void discard(String family) {
+        BufferedRows buffered = saved.remove(family);
+        savedBytes -= buffered == null ? 0 : buffered.heapBytes();
+    }
+
+    /** Passes the saved writes to RocksDB. */
+    public void write() {
+        database.requireIntact();
+        List.copyOf(saved.keySet()).forEach(this::write);
+    }
+
+    /** The rows stay until all are written, because a replica goes on if a query or a capture runs out of memory. */
+    private void write(String family) {
+        BufferedRows buffered = saved.get(family);
+        if (buffered != null) {
+            database.write(family, buffered.sorted());
+            discard(family);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import io.consenso.storage.rocksdb.internal.file.TableFormat;
+import io.consenso.storage.rocksdb.internal.state.budget.MemtableLimit;
+import io.consenso.storage.rocksdb.internal.state.budget.SharedFiles;
+import io.consenso.storage.rocksdb.internal.state.budget.SharedMemory;
+import io.consenso.storage.rocksdb.internal.state.budget.StateBudget;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Properties;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.BuiltinComparator;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+
+/** Creates the options of a {@link StateDatabase}, and owns their native objects. */
+final class NativeSettings implements AutoCloseable {
+    private static final long MIB = 1L << 20;
+
+    private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
+    private final Tuning tuning;
+    private final Path directory;
+    private final SharedMemory memory;
+    private final SharedMemory.Natives shared;
+    private final SharedFiles files;
+    private final BloomFilter filter;
+    private final PlainTables plainTables = new PlainTables();
+    private int fileLimit;
+    private boolean limitsOwnMemtables;
+    private boolean limitsOwnFiles;
+
+    NativeSettings(Tuning tuning, Path directory) {
+        this.tuning = tuning;
+        this.directory = directory;
+        StateBudget budget = StateBudget.find(directory);
+        files = budget.files();
+        OptionalLong ownBytes = tuning.ownMemoryBytes();
+        memory = ownBytes.isPresent() ? ownMemory(ownBytes.getAsLong()) : budget.memory();
+        shared = memory.acquire();
+        filter = keep(new BloomFilter(10));
+    }
+
+    /** Returns a new object for each family, because the application may change the one of its table. */
+    private BlockBasedTableConfig blocks(String family) {
+        // Indexes and filters grow with the state. In parts and in the cache, they take bounded memory.
+        return TableFormat.portable()
+                .setBlockCache(shared.cache())
+                .setFilterPolicy(filter)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinTopLevelIndexAndFilter(true)
+                .setBlockSize(blockBytes(family));
+    }
+
+    private static SharedMemory ownMemory(long bytes) {
+        if (bytes < MIB) {
+            throw new IllegalArgumentException("memoryBytes() must be at least 1 MiB, but is " + bytes);
+        }
+        return new SharedMemory(bytes, bytes / 4);
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    PlainTables plainTables() {
+        return plainTables;
+    }
+
+    long bufferBytes() {
+        return memory.memtableBytesOfOne() / 8;
+    }
+
+    /** Returns what limits the memtables, unless the application has set a limit in {@link #database}. */
+    Optional<MemtableLimit> memtableLimit() {
+        return limitsOwnMemtables ? Optional.empty() : Optional.of(memory.memtables());
+    }
+
+    /** Does the same for the open files. */
+    Optional<SharedFiles> sharedFiles() {
+        return limitsOwnFiles ? Optional.empty() : Optional.of(files);
+    }
+
+    /** Returns the value of {@code max_open_files} in {@link #database}. */
+    int fileLimit() {
+        return fileLimit;
+    }
+
+    <T extends AbstractNativeReference> T keep(T object) {
+        natives.push(object);
+        return object;
+    }
+
+    DBOptions database(boolean isNew) throws IOException {
+        DBOptions options = keep(new DBOptions())
+                .setDbWriteBufferSize(memory.memtableBytesOfOne())
+                .setMaxBackgroundJobs(3)
+                .setMaxOpenFiles(SharedFiles.LIMIT_MAX)
+                // Each shard keeps at least one file open.
+                .setTableCacheNumshardbits(2)
+                .setSkipStatsUpdateOnDbOpen(true)
+                // Each capture copies the manifest.
+                .setMaxManifestFileSize(MIB)
+                // The sync of a large file would delay the syncs of the log.
+                .setBytesPerSync(MIB)
+                .setAllowFAllocate(false)
+                // The files of a dropped table are deleted in the background.
+                .setAvoidUnnecessaryBlockingIO(true)
+                .setStatsDumpPeriodSec(0)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(MIB)
+                .setKeepLogFileNum(2);
+        TuningCheck.tuneDatabase(tuning, options, directory);
+        share(options);
+        return options.setCreateIfMissing(isNew)
+                .setCreateMissingColumnFamilies(true)
+                .setParanoidChecks(true)
+                // An atomic flush can return before all memtables are written, so a capture would lack rows.
+                .setAtomicFlush(false)
+                .setAvoidFlushDuringShutdown(true);
+    }
+
+    private void share(DBOptions options) {
+        limitsOwnMemtables =
+                options.writeBufferManager() != null || options.dbWriteBufferSize() != memory.memtableBytesOfOne();
+        if (!limitsOwnMemtables) {
+            options.setWriteBufferManager(shared.charging());
+        }
+        limitsOwnFiles = options.maxOpenFiles() != SharedFiles.LIMIT_MAX;
+        if (!limitsOwnFiles) {
+            options.setMaxOpenFiles(files.limit());
+        }
+        fileLimit = options.maxOpenFiles();
+    }
+
+    /** Returns a column family. The application tunes only those that it names. */
+    ColumnFamilyDescriptor family(String name) {
+        TuningCheck.TableOptions options;
+        try (ColumnFamilyOptions hinted = withInsertHints()) {
+            options = keep(new TuningCheck.TableOptions(hinted));
+        }
+        options.setWriteBufferSize(memory.memtableBytesOfOne() / 2)
+                // Each table with rows takes at least one block. The default is up to 1 MiB.
+                .setArenaBlockSize(16 << 10)
+                .setMaxWriteBufferNumber(3)
+                .setLevelCompactionDynamicLevelBytes(true)
+                // The files of level 0 are small, and each compaction of them rewrites the whole level below.
+                .setMaxBytesForLevelBase(256 * MIB)
+                .setLevel0FileNumCompactionTrigger(12)
+                // A compaction needs space for about eleven files, until the next snapshot.
+                .setTargetFileSizeBase(32 * MIB)
+                .setMaxCompactionBytes(11 * 32 * MIB)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setTableFormatConfig(blocks(name));
+        String table = ColumnFamilies.tableOf(name);
+        if (tuning.tables().contains(table)) {
+            TuningCheck.tuneTable(tuning, table, options);
+            plainTables.note(table, options);
+        }
+        // Scans merge stored rows with pending writes, in this order.
+        options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
+        return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
+    }
+
+    /** Each change of a timer reads one small row by its name, and must unpack the whole block if that is not cached. */
+    private static long blockBytes(String family) {
+        return family.equals(ColumnFamilies.TIMER_NAMES) ? 2 << 10 : 8 << 10;
+    }
+
+    /** Rows arrive sorted, so the memtable should search from the previous one. This option has no setter. */
+    private static ColumnFamilyOptions withInsertHints() {
+        var hints = new Properties();
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:0");
+        return Objects.requireNonNullElseGet(
+                ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints), ColumnFamilyOptions::new);
+    }
+
+    @Override
+    public void close() {
+        while (!natives.isEmpty()) {
+            natives.pop().close();
+        }
+        memory.release();
+    }
+}

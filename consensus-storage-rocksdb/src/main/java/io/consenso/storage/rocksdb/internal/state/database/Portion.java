@@ -1,0 +1,117 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
+
+/** The first rows of a range, as one iterator of RocksDB finds them. */
+record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
+    /** The size after which a portion of reads or writes ends. */
+    static final int BYTES = 256 << 10;
+
+    static final Portion NONE = new Portion(List.of(), End.OF_RANGE);
+
+    private static final int CACHED_ROWS_MAX = 128;
+
+    /** How many deleted or overwritten rows in a row cost more than a jump over them. */
+    private static final int SKIPS_MAX = 100;
+
+    enum End {
+        OF_RANGE,
+
+        /** More rows may follow. */
+        OF_PORTION,
+
+        /** Many deleted rows follow. */
+        STUCK
+    }
+
+    /** @param mayGetStuck whether to give up in front of many deleted rows */
+    static Portion read(
+            RocksDB db, ColumnFamilyHandle family, ReadOptions from, KeyRange range, int rowsMax, boolean mayGetStuck)
+            throws RocksDBException {
+        try (var lower = new Slice(range.lower);
+                Slice upper = range.upper == null ? null : new Slice(range.upper);
+                var bounded = new ReadOptions(from)) {
+            // A long scan must not push everything else out of the cache.
+            bounded.setTotalOrderSeek(true)
+                    .setFillCache(rowsMax <= CACHED_ROWS_MAX)
+                    .setMaxSkippableInternalKeys(mayGetStuck ? SKIPS_MAX : 0)
+                    .setIterateLowerBound(lower);
+            if (upper != null) {
+                bounded.setIterateUpperBound(upper);
+            }
+            try (RocksIterator iterator = db.newIterator(family, bounded)) {
+                return read(iterator, range.isDescending, rowsMax);
+            }
+        }
+    }
+
+    private static Portion read(RocksIterator iterator, boolean isDescending, int rowsMax) throws RocksDBException {
+        Runnable start = isDescending ? iterator::seekToLast : iterator::seekToFirst;
+        Runnable step = isDescending ? iterator::prev : iterator::next;
+        List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
+        long bytes = 0;
+        for (start.run(); iterator.isValid(); step.run()) {
+            Map.Entry<byte[], byte[]> row = Map.entry(iterator.key(), iterator.value());
+            bytes += Row.size(row.getKey(), row.getValue());
+            rows.add(row);
+            if (rows.size() == rowsMax || bytes >= BYTES) {
+                return new Portion(rows, End.OF_PORTION);
+            }
+        }
+        try {
+            // An iterator takes damaged data for the end.
+            iterator.status();
+        } catch (RocksDBException e) {
+            Status status = e.getStatus();
+            if (status == null || status.getCode() != Status.Code.Incomplete) {
+                throw e;
+            }
+            return new Portion(rows, End.STUCK);
+        }
+        return new Portion(rows, End.OF_RANGE);
+    }
+
+    /** See {@link StateDatabase#readUncached}. */
+    static List<Map.Entry<byte[], byte[]>> readUncached(RocksDB db, ColumnFamilyHandle family, byte[] from, int bytes)
+            throws RocksDBException {
+        List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
+        try (var uncached = new ReadOptions();
+                RocksIterator iterator =
+                        db.newIterator(family, uncached.setTotalOrderSeek(true).setFillCache(false))) {
+            long left = bytes;
+            for (iterator.seek(from); iterator.isValid(); iterator.next()) {
+                byte[] value = iterator.value();
+                rows.add(Map.entry(iterator.key(), value));
+                left -= value.length;
+                if (left <= 0) {
+                    break;
+                }
+            }
+            iterator.status();
+        }
+        return rows;
+    }
+
+    /** Returns the keys of the range that lie before the first row. */
+    KeyRange emptyStart(KeyRange range) {
+        return rows.isEmpty() ? range : range.before(KeyRange.only(rows.get(0).getKey()));
+    }
+
+    /** Returns the keys of the range that lie after the last row. */
+    KeyRange rest(KeyRange range) {
+        return rows.isEmpty() ? range : range.after(rows.get(rows.size() - 1).getKey());
+    }
+}

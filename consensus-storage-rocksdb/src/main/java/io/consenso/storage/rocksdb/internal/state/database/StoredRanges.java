@@ -1,0 +1,134 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import io.consenso.storage.rocksdb.internal.state.rows.Fields;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/** Reads and deletes ranges in all column families of a {@link StateDatabase}, which holds its lock during each call. */
+final class StoredRanges {
+    /** After a new range tombstone, the next read sorts all those of the memtable. */
+    private static final int TOMBSTONES_PER_FLUSH = 128;
+
+    private final RocksDB db;
+    private final ColumnFamilies families;
+    private final ReadOptions latest;
+    private final WriteOptions writes;
+    private final Collection<Long> snapshots;
+    private final RangeCompactions compactions;
+
+    // By the id of the family, which RocksDB never uses again.
+    private final Map<Integer, FamilyReader> readers = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> tombstones = new HashMap<>();
+
+    /** @param snapshots the sequence numbers of the open snapshots, at any time */
+    StoredRanges(
+            RocksDB db, ColumnFamilies families, ReadOptions latest, WriteOptions writes, Collection<Long> snapshots) {
+        this.db = db;
+        this.families = families;
+        this.latest = latest;
+        this.writes = writes;
+        this.snapshots = snapshots;
+        compactions = new RangeCompactions(db, snapshots);
+    }
+
+    FamilyReader readerOf(ColumnFamilyHandle family) {
+        return readers.computeIfAbsent(family.getID(), id -> new FamilyReader(db, family, latest, snapshots));
+    }
+
+    /** Writes a range tombstone, in a time that does not depend on the rows below it. */
+    void delete(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
+        byte[] upper = range.upper == null ? endOf(family, range) : range.upper;
+        try {
+            db.deleteRange(family, writes, range.lower, upper);
+        } catch (RocksDBException e) {
+            Status status = e.getStatus();
+            if (status == null || status.getCode() != Status.Code.NotSupported) {
+                throw e;
+            }
+            deleteEachRow(family, range);
+        }
+        readerOf(family).followDeletion(range);
+        if (compactions.isWorthwhile(family, range.lower, upper)) {
+            var pin = new ReadOptions();
+            families.pin(pin);
+            compactions.add(family, range.lower, upper, () -> {
+                families.unpin(pin);
+                pin.close();
+            });
+        }
+        if (tombstones.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
+            families.shared().beginFlush(List.of(family));
+        }
+    }
+
+    /** RocksDB refuses range tombstones if the application has set a row cache. That would halt all replicas. */
+    private void deleteEachRow(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
+        Portion portion = Portion.NONE;
+        do {
+            portion = Portion.read(db, family, latest, portion.rest(range), Integer.MAX_VALUE, false);
+            List<Row> deletions = portion.rows().stream()
+                    .map(row -> new Row(row.getKey(), null))
+                    .toList();
+            try (WriteBatch batch = BatchEncoder.encode(family.getID(), deletions)) {
+                long bytes = deletions.stream().mapToLong(Row::heapBytes).sum();
+                families.shared().write(writes, batch, bytes);
+            }
+        } while (portion.end() == Portion.End.OF_PORTION && !portion.rest(range).isEmpty());
+    }
+
+    /** Returns a key above all rows of a range without an end. Few tables have a row, or a deleted one, where it reads. */
+    private byte[] endOf(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
+        byte[] high = new byte[2 * Long.BYTES];
+        Arrays.fill(high, (byte) 0xFF);
+        KeyRange top = range.from(high).descending();
+        List<Map.Entry<byte[], byte[]>> last =
+                Portion.read(db, family, latest, top, 1, false).rows();
+        return KeyRange.successor(last.isEmpty() ? top.lower : last.get(0).getKey());
+    }
+
+    /** Returns the gaps of these families for {@link #restoreGaps}; no bytes if there are none. Forgets all others. */
+    byte[] encodeGaps(List<ColumnFamilyHandle> current) {
+        List<Integer> ids = current.stream().map(ColumnFamilyHandle::getID).toList();
+        readers.keySet().retainAll(ids);
+        tombstones.keySet().retainAll(ids);
+        var out = new Fields();
+        for (ColumnFamilyHandle family : current) {
+            byte[] gaps = readerOf(family).encodeGaps();
+            if (gaps.length > 0) {
+                out.number(family.getID()).bytes(gaps);
+            }
+        }
+        return out.toArray();
+    }
+
+    void restoreGaps(List<ColumnFamilyHandle> current, ByteBuffer in) {
+        while (in.hasRemaining()) {
+            int id = Fields.readInt(in);
+            byte[] gaps = Fields.readBytes(in);
+            current.stream()
+                    .filter(family -> family.getID() == id)
+                    .forEach(family -> readerOf(family).restoreGaps(gaps));
+        }
+    }
+
+    /** Returns when the database can be closed. */
+    void stop() {
+        compactions.stop();
+    }
+}

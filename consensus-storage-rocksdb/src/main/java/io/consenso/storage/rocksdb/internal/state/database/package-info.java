@@ -1,0 +1,17 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Opens, tunes, reads, writes and captures the RocksDB of a state machine. Start with {@code StateDatabase}, {@code
+ * ColumnFamilies} and {@code FamilyReader}.
+ *
+ * <p>The API of RocksDB has these traps:
+ *
+ * <ul>
+ *   <li>It refuses a flush that does not wait while it stalls writes. Use {@code SharedDatabase.beginFlush}.
+ *   <li>{@code multiGetAsList} returns null for a damaged row. Use {@code get}, which throws.
+ * </ul>
+ */
+@NullMarked
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import org.jspecify.annotations.NullMarked;

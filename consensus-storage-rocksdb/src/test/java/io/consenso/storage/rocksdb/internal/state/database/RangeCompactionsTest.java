@@ -1,0 +1,92 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.ReadOptions;
+
+@Tag("process")
+class RangeCompactionsTest {
+    private static final int MIB = 1 << 20;
+    private static final String A = "a";
+    private static final String B = "b";
+
+    private static final class Untuned implements Tuning {
+        @Override
+        public String owner() {
+            return "test";
+        }
+
+        @Override
+        public Set<String> tables() {
+            return Set.of(A, B);
+        }
+
+        @Override
+        public OptionalLong ownMemoryBytes() {
+            return OptionalLong.empty();
+        }
+
+        @Override
+        public int directoriesFrom() {
+            return 1;
+        }
+
+        @Override
+        public void tuneDatabase(DBOptions options) {}
+
+        @Override
+        public void tuneTable(String table, ColumnFamilyOptions options) {}
+    }
+
+    private static List<Row> twoMebibytes() {
+        var random = new SplittableRandom(1);
+        List<Row> rows = new ArrayList<>();
+        for (int i = 0; i < 256; i++) {
+            byte[] value = new byte[MIB / 128];
+            random.nextBytes(value);
+            rows.add(new Row(Bytes.ofLong(i).toArray(), value));
+        }
+        return rows;
+    }
+
+    @Test
+    void aDroppedTableDoesNotEndTheCompactionsOfOthers(@TempDir Path directory) throws IOException {
+        StateDatabase database = StateDatabase.open(directory.resolve("live"), new Untuned());
+        try {
+            database.write(A, twoMebibytes());
+            database.write(B, twoMebibytes());
+            database.capture(directory.resolve("captured"), false);
+            ReadOptions delaying = database.takeSnapshot();
+            database.deleteRange(A, KeyRange.ALL);
+            database.deleteRange(B, KeyRange.ALL);
+            database.replaceTables(List.of(), List.of(A));
+            database.release(delaying);
+
+            for (int i = 0; i < 3_000 && database.metrics().read(Metric.STATE_BYTES) > MIB; i++) {
+                LockSupport.parkNanos(20_000_000);
+            }
+            assertThat(database.metrics().read(Metric.STATE_BYTES)).isLessThan(MIB);
+        } finally {
+            database.close();
+        }
+    }
+}
