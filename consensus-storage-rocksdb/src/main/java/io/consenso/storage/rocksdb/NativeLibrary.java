@@ -6,7 +6,7 @@ import io.consenso.Internal;
 import io.consenso.spi.ProtobufVersion;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
-import io.consenso.storage.rocksdb.internal.file.NativeUnpacking;
+import io.consenso.storage.rocksdb.internal.file.NativeUnpacker;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import org.rocksdb.RocksDB;
 
 /**
  * Loads the native library of RocksDB. RocksDB unpacks it into a new temporary file and deletes this only at a normal
- * exit, so each killed process would leave 17 MB. {@link NativeUnpacking} deletes it as soon as it is loaded.
+ * exit, so each killed process would leave 17 MB. {@link NativeUnpacker} deletes it as soon as it is loaded.
  */
 @Internal
 public final class NativeLibrary {
@@ -32,7 +32,7 @@ public final class NativeLibrary {
     public static void require(Path directory) throws UnusableStorageException {
         ProtobufVersion.require();
         try {
-            NativeUnpacking.tryLoad(List.of(directory));
+            NativeUnpacker.tryLoad(List.of(directory));
             RocksDB.loadLibrary();
             requireSupported(directory, RocksDB.rocksdbVersion());
         } catch (RuntimeException | LinkageError e) {
@@ -69,7 +69,7 @@ public final class NativeLibrary {
     }
 
     public static void load() {
-        NativeUnpacking.tryLoad(List.of());
+        NativeUnpacker.tryLoad(List.of());
         RocksDB.loadLibrary();
     }
 }

@@ -19,7 +19,7 @@ import io.consenso.storage.rocksdb.internal.log.directory.Identity;
 import io.consenso.storage.rocksdb.internal.log.file.Resources;
 import io.consenso.storage.rocksdb.internal.log.format.GroupNames;
 import io.consenso.storage.rocksdb.internal.log.group.Group;
-import io.consenso.storage.rocksdb.internal.log.opening.StorageOpening;
+import io.consenso.storage.rocksdb.internal.log.opening.StorageOpener;
 import io.consenso.storage.rocksdb.internal.log.snapshot.SnapshotDirectory;
 import io.consenso.storage.rocksdb.internal.log.snapshot.SnapshotOwner;
 import io.consenso.storage.rocksdb.internal.log.space.StateVolume;
@@ -56,7 +56,7 @@ public final class ReadOnlyStorage implements Storage {
         resources.add(DirectoryLock.acquireForReading(directory));
         identity = ClosedDirectory.identity(directory);
         LogTable table =
-                new StorageOpening(directory, identity.self(), RocksOptions.defaults()).read(identity, resources);
+                new StorageOpener(directory, identity.self(), RocksOptions.defaults()).read(identity, resources);
         for (RocksLog log : table.logs()) {
             SnapshotOwner owner = new SnapshotOwner(identity.storageId(), log.number());
             groups.put(log.group(), new Group(log, SnapshotDirectory.readOnly(snapshotsOf(log), owner, log)));

@@ -10,7 +10,7 @@ import io.consenso.spi.Entry;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
 import io.consenso.storage.rocksdb.internal.log.directory.DirectoryLock;
 import io.consenso.storage.rocksdb.internal.log.file.Resources;
-import io.consenso.storage.rocksdb.internal.log.opening.RemainsReading;
+import io.consenso.storage.rocksdb.internal.log.opening.RemainsReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -61,7 +61,7 @@ public record Remains(Optional<PeerId> self, List<Group> groups, boolean isCompl
     public static Remains read(Path directory) throws IOException {
         try (Resources resources = new Resources()) {
             resources.add(DirectoryLock.acquireForReading(directory));
-            RemainsReading.Result<Group> found = new RemainsReading(directory).run(resources, Group::new);
+            RemainsReader.Result<Group> found = new RemainsReader(directory).run(resources, Group::new);
             List<Group> sorted = found.groups().stream()
                     .sorted(Comparator.comparing(Group::name))
                     .toList();

@@ -24,7 +24,7 @@ import io.consenso.storage.rocksdb.internal.log.maintenance.CompactionAdvisor;
 import io.consenso.storage.rocksdb.internal.log.maintenance.DamageCheck;
 import io.consenso.storage.rocksdb.internal.log.maintenance.Reclaimer;
 import io.consenso.storage.rocksdb.internal.log.opening.IncarnationStart;
-import io.consenso.storage.rocksdb.internal.log.opening.StorageOpening;
+import io.consenso.storage.rocksdb.internal.log.opening.StorageOpener;
 import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
 import io.consenso.storage.rocksdb.internal.log.space.StateVolume;
 import io.consenso.storage.rocksdb.internal.log.space.Volume;
@@ -97,8 +97,8 @@ public final class RocksStorage implements Storage {
             budget.requireVolume(directory);
         }
         stateDisk = new StateVolume(budget, options.damageCheckInterval());
-        StorageOpening opening = new StorageOpening(directory, self, options);
-        StorageOpening.Opened opened = opening.open(resources, RocksStorage::create);
+        StorageOpener opener = new StorageOpener(directory, self, options);
+        StorageOpener.Opened opened = opener.open(resources, RocksStorage::create);
         if (!start.acceptsDamage()) {
             opened.requireIntactEntries(directory);
         }
@@ -107,7 +107,7 @@ public final class RocksStorage implements Storage {
         LogTable table = opened.table();
         identity = found.withIncarnation(Math.max(start.incarnationMin(), recovered.nextIncarnation(found)));
         SegmentPool pool = resources.add(new SegmentPool(
-                opening.journal(),
+                opener.journal(),
                 options.fsync(),
                 budget,
                 new Checkpoint(opened.database(), table, found.storageId(), budget),
@@ -129,7 +129,11 @@ public final class RocksStorage implements Storage {
         reclaimer.start();
         damageCheck = resources.add(new DamageCheck(
                 directory,
-                new DamageCheck.Parts(found.storageId(), opened.database(), table, pool, new Checked()),
+                found.storageId(),
+                opened.database(),
+                table,
+                pool,
+                new Checked(),
                 options.damageCheckInterval(),
                 "consenso-check-" + self));
         damageCheck.start();
@@ -365,7 +369,7 @@ public final class RocksStorage implements Storage {
 
     /** Frees space now, as the thread of the {@link Reclaimer} does from time to time. */
     void reclaim() throws IOException {
-        reclaimer.look();
+        reclaimer.runOnce();
     }
 
     /** Looks for damage and handles it now, as the thread of the {@link DamageCheck} does from time to time. */

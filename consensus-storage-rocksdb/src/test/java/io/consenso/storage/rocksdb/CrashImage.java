@@ -58,11 +58,11 @@ public record CrashImage(Path directory) {
         List<JournalRecord> records = new ArrayList<>();
         SegmentReader reader = new SegmentReader(64 << 10);
         List<Segment> segments = SegmentPool.list(directory.resolve("log/journal"));
-        for (JournalScan.Stretch stretch :
-                JournalScan.of(reader, segments, storageId, 1).stretches()) {
-            JournalRecord record = stretch.first();
+        for (JournalScan.Extent extent :
+                JournalScan.of(reader, segments, storageId, 1).extents()) {
+            JournalRecord record = extent.first();
             records.add(record);
-            while (!record.equals(stretch.last())) {
+            while (!record.equals(extent.last())) {
                 record = record.next(reader, storageId);
                 records.add(record);
             }

@@ -85,7 +85,7 @@ final class ScriptedProcess {
             ScriptedProcess process = new ScriptedProcess(
                     directory, new StorageScript(Long.parseLong(args[1]), Integer.parseInt(args[2])));
             say("opened " + process.model);
-            process.follow(Integer.parseInt(args[3]));
+            process.runSteps(Integer.parseInt(args[3]));
             process.end(End.valueOf(args[4]));
         } catch (IOException | UncheckedIOException | OutOfMemoryError e) {
             say("open-failed " + e);
@@ -101,7 +101,7 @@ final class ScriptedProcess {
         System.out.flush();
     }
 
-    private void follow(int steps) throws IOException {
+    private void runSteps(int steps) throws IOException {
         for (int number = 1; number <= steps; number++) {
             StorageScript.Step step = script.step(number, model);
             if (step instanceof StorageScript.Write write) {

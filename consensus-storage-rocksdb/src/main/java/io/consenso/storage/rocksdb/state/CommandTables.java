@@ -116,7 +116,7 @@ final class CommandTables implements Tables, Indexes.Rows {
             }
             store(change.family(), change.entry().key, change.entry().value);
             if (change.entry().value != null) {
-                indexes.stale().followPut(change);
+                indexes.stale().onPut(change);
             }
         }
     }
@@ -160,10 +160,10 @@ final class CommandTables implements Tables, Indexes.Rows {
             erase(table, keys);
             for (TableIndex<?, ?, ?> next : ofTable) {
                 if (leavesEntries) {
-                    indexes.stale().followDeletion(next, keys);
+                    indexes.stale().onRangeDeletion(next, keys);
                 } else {
                     erase(next.family(), keys);
-                    indexes.stale().followClearing(next);
+                    indexes.stale().onClear(next);
                 }
             }
         }

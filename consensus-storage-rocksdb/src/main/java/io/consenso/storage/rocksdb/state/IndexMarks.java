@@ -47,8 +47,8 @@ final class IndexMarks {
         }
     }
 
-    /** Follows the last part of a migration. */
-    void follow(MigrationLayout layout) {
+    /** Updates the marks after the last part of a migration. */
+    void afterMigration(MigrationLayout layout) {
         layout.drops().forEach(table -> revoke(TableIndex.familyPrefix(table)));
         layout.drops().forEach(family -> set(family, null));
         layout.passes().forEach(pass -> revoke(TableIndex.familyPrefix(pass.target())));

@@ -105,7 +105,10 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
         return false;
     }
 
-    /** Returns the keys between the rows of the table that are next to a key. It has none of its own, or is left out. */
+    /**
+     * Returns the keys around this key that have no row in the table, within the deleted range. If the key itself has a
+     * row, the result ends before it.
+     */
     private KeyRange vacantAround(byte[] key) {
         KeyRange below =
                 firstRow(deleted.until(key).descending()).map(deleted::after).orElse(deleted);
@@ -116,7 +119,10 @@ final class IndexScan<K, V> implements Spliterator<IndexScan.Found<K, V>> {
         return stored.rows(index.table().name(), keys).findFirst().map(Map.Entry::getKey);
     }
 
-    /** Entries with equal keys have the order of the table, so those of vacant keys are neighbors. */
+    /**
+     * Skips a run of stale entries with one seek. In an index that is not unique, an entry consists of the index key
+     * and the key of its row. So for one index key, the entries of a range without rows are adjacent, and all stale.
+     */
     private void jump(byte[] previous, Map.Entry<byte[], byte[]> stale, KeyRange vacant) {
         if (!index.isUnique() && vacant.contains(stale.getValue())) {
             byte[] shared = Arrays.copyOf(stale.getKey(), stale.getKey().length - stale.getValue().length);

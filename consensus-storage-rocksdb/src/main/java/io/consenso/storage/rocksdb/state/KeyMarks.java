@@ -86,7 +86,10 @@ final class KeyMarks {
         batch.save();
     }
 
-    /** Follows a stream, which has no layouts. The first build that declares such a table checks it. */
+    /**
+     * Marks the layout of a table as unknown, because its rows come from a stream, which has no layouts. The first
+     * build that declares the table checks it.
+     */
     void forget(String table) {
         set(table, UNKNOWN);
     }
@@ -101,8 +104,8 @@ final class KeyMarks {
         }
     }
 
-    /** Follows the last part of a migration. */
-    void follow(MigrationLayout layout) {
+    /** Updates the marks after the last part of a migration. */
+    void afterMigration(MigrationLayout layout) {
         layout.passes().stream().filter(pass -> !pass.fillsIndex()).forEach(pass -> set(pass.target(), pass.keys()));
     }
 

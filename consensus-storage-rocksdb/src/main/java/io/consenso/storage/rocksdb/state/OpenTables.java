@@ -59,7 +59,7 @@ final class OpenTables {
             plan.steps().keySet().stream()
                     .filter(to -> to > version)
                     .min(Integer::compare)
-                    .ifPresent(to -> Rehearsal.run(database, batch, to, steps(to)));
+                    .ifPresent(to -> MigrationWarmUp.run(database, batch, to, steps(to)));
         }
     }
 
@@ -95,20 +95,20 @@ final class OpenTables {
     /** Keeps the writes of the command. */
     void save() {
         if (migration != null) {
-            migration.followCommand();
+            migration.afterCommand();
         }
         batch.save();
-        batch.keepEarlyDeletions(this::followEarlyDeletions);
+        batch.keepEarlyDeletions(this::onEarlyDeletions);
     }
 
-    private void followEarlyDeletions(String family, List<byte[]> keys) {
+    private void onEarlyDeletions(String family, List<byte[]> keys) {
         if (migration != null) {
-            migration.followEarlyDeletions(family, keys);
+            migration.onEarlyDeletions(family, keys);
             batch.save();
         }
     }
 
-    /** Follows each command, and undoes it unless it was saved. */
+    /** Ends a command, and undoes its writes unless they were saved. Call it after each command. */
     void end() {
         batch.rollBack();
         batch.undoEarlyDeletions();

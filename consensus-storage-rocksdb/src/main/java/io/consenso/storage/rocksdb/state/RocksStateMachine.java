@@ -18,7 +18,7 @@ import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.internal.state.database.DatabaseMetrics;
 import io.consenso.storage.rocksdb.internal.state.database.LiveFiles;
-import io.consenso.storage.rocksdb.internal.state.database.OwnChecksums;
+import io.consenso.storage.rocksdb.internal.state.database.NativeChecksums;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import java.io.IOError;
 import java.io.IOException;
@@ -375,7 +375,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     @Override
     public final boolean isIntact(String name, Path file) throws IOException {
-        return OwnChecksums.match(name, file);
+        return NativeChecksums.match(name, file);
     }
 
     @Override

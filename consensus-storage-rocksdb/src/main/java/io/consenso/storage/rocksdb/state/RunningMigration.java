@@ -92,7 +92,7 @@ final class RunningMigration {
         for (ByteBuffer in = part.asByteBuffer(); in.hasRemaining(); ) {
             int kind = Fields.readInt(in);
             if (kind == BEGIN) {
-                // Without an earlier attempt, any shadows are the empty ones of a rehearsal.
+                // Without an earlier attempt, any shadows are the empty ones of the warm-up.
                 if (running != null) {
                     discard(database, batch);
                 }
@@ -170,8 +170,8 @@ final class RunningMigration {
     }
 
     private void finish() {
-        new IndexMarks(batch).follow(layout);
-        new KeyMarks(database, batch).follow(layout);
+        new IndexMarks(batch).afterMigration(layout);
+        new KeyMarks(database, batch).afterMigration(layout);
         batch.save();
         batch.setExpectsMigration(false);
         batch.discard(ColumnFamilies.WORK);
@@ -181,12 +181,12 @@ final class RunningMigration {
     }
 
     /** Notes the writes of a command that has returned, before they are saved. They do not count as its writes. */
-    void followCommand() {
+    void afterCommand() {
         boolean hasChanged = false;
         for (int pass = 0; pass < shadows.size(); pass++) {
             String source = layout.passes().get(pass).source();
             for (KeyRange range : batch.deletedRanges(source)) {
-                followDeletion(pass, range);
+                onRangeDeletion(pass, range);
                 hasChanged = true;
             }
             for (Map.Entry<byte[], byte[]> write : batch.unsaved(source).entrySet()) {
@@ -206,8 +206,8 @@ final class RunningMigration {
         }
     }
 
-    /** Follows a part of {@link IndexedBatch#deleteEarly}. Its command is saved, and may have put these keys again. */
-    void followEarlyDeletions(String family, List<byte[]> keys) {
+    /** Handles a part of {@link IndexedBatch#deleteEarly}. Its command is saved, and may have put these keys again. */
+    void onEarlyDeletions(String family, List<byte[]> keys) {
         for (int pass = 0; pass < shadows.size(); pass++) {
             if (layout.passes().get(pass).source().equals(family)) {
                 for (byte[] key : keys) {
@@ -222,7 +222,7 @@ final class RunningMigration {
         }
     }
 
-    private void followDeletion(int pass, KeyRange range) {
+    private void onRangeDeletion(int pass, KeyRange range) {
         MigrationLayout.Pass step = layout.passes().get(pass);
         if (step.keepsKeys()) {
             batch.deleteRange(step.shadow(), range);

@@ -50,14 +50,21 @@ final class StaleEntries {
 
     private final Queue<Run> reported = new ArrayBlockingQueue<>(REPORTS_MAX);
 
-    /** The last puts. They may lie in a run that was found before them. */
+    /**
+     * The latest puts into indexes. A command may put a live entry into a run after a scan has found that run stale. So
+     * a reported run is compared with all puts since the scan, and is ignored if some of them are no longer here.
+     */
     private final Deque<Indexes.Change> recent = new ArrayDeque<>();
 
     private long recentBytes;
     private long puts;
     private long checks;
 
-    /** @param puts the value of {@link #puts()} for the rows in which the keys had only stale entries */
+    /**
+     * A range of an index in which a scan has found only stale entries.
+     *
+     * @param puts the value of {@code StaleEntries.puts()} in the state that the scan has read
+     */
     private record Run(String family, KeyRange keys, long puts) {}
 
     /**
@@ -137,8 +144,8 @@ final class StaleEntries {
                 StateDatabase.OWN_FAMILY, KeyRange.prefix(notePrefix(family)).span(KeyRange.only(key(family))));
     }
 
-    /** Follows a command that deletes rows without their entries. It is undone with that command. */
-    void followDeletion(TableIndex<?, ?, ?> index, KeyRange keys) {
+    /** Starts or extends a sweep when a command deletes rows without their entries. A rejection undoes this. */
+    void onRangeDeletion(TableIndex<?, ?, ?> index, KeyRange keys) {
         Sweep running = load(index);
         store(
                 index,
@@ -154,15 +161,15 @@ final class StaleEntries {
         }
     }
 
-    /** Follows a command that deletes all rows and entries. It is undone with that command. */
-    void followClearing(TableIndex<?, ?, ?> index) {
+    /** Ends the sweep when a command deletes all rows and entries. A rejection undoes this. */
+    void onClear(TableIndex<?, ?, ?> index) {
         if (swept.contains(index)) {
             forget(batch, index.family());
         }
     }
 
-    /** Follows a command that puts an entry. */
-    void followPut(Indexes.Change put) {
+    /** Counts an entry that a command puts. During a sweep, remembers it so that no reported run deletes it. */
+    void onPut(Indexes.Change put) {
         puts++;
         if (!swept.isEmpty()) {
             checks += CHECKS_PER_PUT;
@@ -231,7 +238,7 @@ final class StaleEntries {
             if (rest != null) {
                 swept.add(index);
             } else if (swept.isEmpty()) {
-                // From here on, it would lack puts.
+                // Puts are not remembered without a sweep, so the list would be incomplete at the next sweep.
                 recent.clear();
                 recentBytes = 0;
             }

@@ -24,9 +24,9 @@ import io.consenso.storage.rocksdb.UnusableStorageException;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import io.consenso.storage.rocksdb.Writes;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
+import io.consenso.storage.rocksdb.internal.log.format.ChecksummedRecord;
 import io.consenso.storage.rocksdb.internal.log.format.GroupNames;
 import io.consenso.storage.rocksdb.internal.log.format.Keys;
-import io.consenso.storage.rocksdb.internal.log.format.Sealed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,7 +141,7 @@ final class MigrationTest {
         NativeLibrary.load();
         byte[] key = Keys.of(Keys.STORAGE, 5);
         try (RocksDB old = RocksDB.open(directory.resolve("log").toString())) {
-            old.put(key, Sealed.seal(key, GroupNames.encode("client/42")));
+            old.put(key, ChecksummedRecord.seal(key, GroupNames.encode("client/42")));
         }
         assertRefused(Kind.NEEDS_MIGRATION, "the name of group 'client/42' is reserved");
     }

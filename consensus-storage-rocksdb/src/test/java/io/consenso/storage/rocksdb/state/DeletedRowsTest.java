@@ -88,9 +88,9 @@ class DeletedRowsTest {
         assertThat(workOfRound(restarted, use)).isLessThan(first * 3 / 2);
     }
 
-    /** A start reads the whole index if it is empty, which leaves one gap for all queues. */
+    /** A start reads the whole index if it is empty, which leaves one tombstone range for all queues. */
     @Test
-    void manyPutsIntoOneQueueKeepTheGapsOfTheOthers() throws IOException {
+    void manyPutsIntoOneQueueKeepTheTombstoneRangesOfTheOthers() throws IOException {
         assertThat(workAfterRestart(9_000)).isLessThan(workAfterRestart(900) * 3 / 2);
     }
 
@@ -146,7 +146,7 @@ class DeletedRowsTest {
     }
 
     @Test
-    void viewsThatFindGapsOnOtherThreadsHideNoLaterRow() throws IOException {
+    void viewsThatFindTombstoneRangesOnOtherThreadsHideNoLaterRow() throws IOException {
         ScriptedMachine machine = builds.open(counting());
         var random = new SplittableRandom(1);
         List<CompletableFuture<Void>> readers = new ArrayList<>();

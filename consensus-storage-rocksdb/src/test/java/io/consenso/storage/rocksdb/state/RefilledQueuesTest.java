@@ -16,7 +16,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
-/** A scan of an empty index, such as the check at a start, leaves a gap in which all later jobs arrive. */
+/** A scan of an empty index, such as the check at a start, leaves a tombstone range in which all later jobs arrive. */
 @Tag("process") // waits for the disk
 class RefilledQueuesTest {
     private static final int QUEUES = 4;

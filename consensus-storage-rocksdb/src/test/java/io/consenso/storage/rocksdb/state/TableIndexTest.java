@@ -127,7 +127,7 @@ class TableIndexTest {
     }
 
     @Test
-    void writesOfABuildThatKnowsNeitherIndexesNorGapsAreNoticed() throws Exception {
+    void writesOfABuildThatKnowsNeitherIndexesNorTombstoneRangesAreNoticed() throws Exception {
         ScriptedMachine first = builds.open(with(BY_VALUE));
         first.run(tables -> IntStream.range(0, 100).forEach(i -> tables.put(A, "k" + i, "")));
         first.run(tables -> tables.deleteRange(A.all()));

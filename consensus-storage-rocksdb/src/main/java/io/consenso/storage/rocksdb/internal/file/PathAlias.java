@@ -26,7 +26,7 @@ public final class PathAlias implements Closeable {
 
     /** Returns an alias whose path passes the test. That is the target itself if possible. */
     public static PathAlias of(Path target, Predicate<Path> isUsable) throws IOException {
-        return of(target, isUsable, TemporaryPlaces.candidates());
+        return of(target, isUsable, TemporaryDirectories.candidates());
     }
 
     static PathAlias of(Path target, Predicate<Path> isUsable, List<Path> places) throws IOException {

@@ -57,7 +57,7 @@ class PlatformTest {
     void onMacOsEachWriteAndEachFileIsForced() throws IOException {
         List<RecordedEvent> forced = forcedOn(Platform.MAC_OS);
         assertThat(forced).filteredOn(event -> isIn(event, "SegmentFile")).hasSizeGreaterThanOrEqualTo(WRITES);
-        for (String writer : List.of("Identity", "Mark", "Segment", "SnapshotWriting")) {
+        for (String writer : List.of("Identity", "HighWaterMark", "Segment", "SnapshotWriter")) {
             assertThat(forced).as("%s", writer).anyMatch(event -> isIn(event, writer) && !isOfDirectory(event));
         }
         assertThat(forced).anyMatch(PlatformTest::isOfDirectory);

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Identifies and locks the directory of a storage, and marks its last acknowledged write. Start with {@code Identity}
- * and {@code Mark}.
+ * and {@code HighWaterMark}.
  */
 @NullMarked
 package io.consenso.storage.rocksdb.internal.log.directory;

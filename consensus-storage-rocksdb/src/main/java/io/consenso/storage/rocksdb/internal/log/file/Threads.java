@@ -7,10 +7,10 @@ public final class Threads {
     private Threads() {}
 
     /** Returns when the thread has ended, also if the caller is interrupted. Runs {@code urge} again and again until then. */
-    public static void awaitEnd(Thread thread, Runnable urge) {
+    public static void awaitEnd(Thread thread, Runnable requestStop) {
         boolean isInterrupted = false;
         while (thread.isAlive()) {
-            urge.run();
+            requestStop.run();
             try {
                 thread.join(10);
             } catch (InterruptedException e) {

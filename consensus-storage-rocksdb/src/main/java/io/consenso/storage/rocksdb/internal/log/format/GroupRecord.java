@@ -30,12 +30,12 @@ public record GroupRecord(
                 .putLong(count)
                 .put((byte) (hardState == null ? 0 : 1));
         state.copyTo(content);
-        return Sealed.seal(key, content.array());
+        return ChecksummedRecord.seal(key, content.array());
     }
 
     public static GroupRecord decode(String group, byte[] key, byte[] record) throws DamagedRecordException {
         String what = "the record of group '" + group + "'";
-        ByteBuffer content = Sealed.unseal(key, record, what);
+        ByteBuffer content = ChecksummedRecord.unseal(key, record, what);
         if (content.remaining() < FIXED || content.getLong(0) < 0 || content.getLong(Long.BYTES) < 0) {
             throw new DamagedRecordException(what + " is damaged: it is too short or has a negative position");
         }

@@ -20,7 +20,7 @@ public record StorageRecord(long storageId, long from, long sequence) {
     }
 
     public byte[] encode() {
-        return Sealed.seal(
+        return ChecksummedRecord.seal(
                 KEY,
                 ByteBuffer.allocate(3 * Long.BYTES)
                         .putLong(storageId)
@@ -30,7 +30,7 @@ public record StorageRecord(long storageId, long from, long sequence) {
     }
 
     public static StorageRecord decode(byte[] record) throws DamagedRecordException {
-        ByteBuffer content = Sealed.unseal(KEY, record, "the storage record");
+        ByteBuffer content = ChecksummedRecord.unseal(KEY, record, "the storage record");
         if (content.remaining() < 3 * Long.BYTES) {
             throw new DamagedRecordException("the storage record is damaged: it is too short");
         }

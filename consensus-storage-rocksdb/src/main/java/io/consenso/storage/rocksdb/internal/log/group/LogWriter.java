@@ -8,7 +8,7 @@ import io.consenso.spi.Log;
 import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.file.Logging;
-import io.consenso.storage.rocksdb.internal.log.directory.Mark;
+import io.consenso.storage.rocksdb.internal.log.directory.HighWaterMark;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
 import io.consenso.storage.rocksdb.internal.log.file.Resources;
 import io.consenso.storage.rocksdb.internal.log.journal.GroupChange;
@@ -44,7 +44,7 @@ public final class LogWriter {
     private final Path directory;
     private final Journal journal;
     private final SegmentPool pool;
-    private final Mark mark;
+    private final HighWaterMark mark;
     private final LogTable table;
 
     /** Held during each write and while a new group gets its number. */
@@ -62,7 +62,7 @@ public final class LogWriter {
         RocksLog log(String group);
     }
 
-    public LogWriter(Path directory, Journal journal, SegmentPool pool, Mark mark, LogTable table) {
+    public LogWriter(Path directory, Journal journal, SegmentPool pool, HighWaterMark mark, LogTable table) {
         this.directory = directory;
         this.journal = journal;
         this.pool = pool;

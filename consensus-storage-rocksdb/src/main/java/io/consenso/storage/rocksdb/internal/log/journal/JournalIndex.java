@@ -37,7 +37,7 @@ public final class JournalIndex implements GroupChange.RunVisitor {
         private final long[] fields = new long[PAGE_RUNS * FIELDS];
         private final Segment[] segments = new Segment[PAGE_RUNS];
 
-        /** @param likely the segment that most runs will have. To store it later costs the garbage collector more */
+        /** @param likely the segment that most runs will have; storing it later costs the garbage collector more */
         Page(Segment likely) {
             Arrays.fill(segments, likely);
         }

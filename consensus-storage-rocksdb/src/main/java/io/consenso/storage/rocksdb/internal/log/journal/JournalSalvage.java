@@ -56,10 +56,10 @@ public final class JournalSalvage {
 
     private static boolean isFollowed(JournalRecord record, JournalScan scan) {
         long next = record.sequence() + 1;
-        return scan.stretches().stream()
-                .anyMatch(stretch -> stretch.incarnation() == record.incarnation()
-                        && stretch.first().sequence() <= next
-                        && next <= stretch.last().sequence());
+        return scan.extents().stream()
+                .anyMatch(extent -> extent.incarnation() == record.incarnation()
+                        && extent.first().sequence() <= next
+                        && next <= extent.last().sequence());
     }
 
     /** Returns whether the record that fills the buffer is intact apart from its entries. */

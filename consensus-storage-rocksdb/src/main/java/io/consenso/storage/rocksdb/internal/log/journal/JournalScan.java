@@ -9,11 +9,11 @@ import java.util.List;
 
 /** Finds the records in the files of a journal. Its memory does not grow with the length of the files. */
 public final class JournalScan {
-    private final List<Stretch> stretches = new ArrayList<>();
+    private final List<Extent> extents = new ArrayList<>();
     private final List<JournalRecord> invalid = new ArrayList<>();
 
     /** Records of one incarnation that have consecutive numbers and follow each other in one file. */
-    public record Stretch(JournalRecord first, JournalRecord last) {
+    public record Extent(JournalRecord first, JournalRecord last) {
         public long incarnation() {
             return first.incarnation();
         }
@@ -60,17 +60,17 @@ public final class JournalScan {
 
     /** Adds a record that counts as valid. */
     void add(JournalRecord record) {
-        int last = stretches.size() - 1;
-        if (last >= 0 && stretches.get(last).isContinuedBy(record)) {
-            stretches.set(last, new Stretch(stretches.get(last).first(), record));
+        int last = extents.size() - 1;
+        if (last >= 0 && extents.get(last).isContinuedBy(record)) {
+            extents.set(last, new Extent(extents.get(last).first(), record));
         } else {
-            stretches.add(new Stretch(record, record));
+            extents.add(new Extent(record, record));
         }
     }
 
     /** Returns the valid records, in no order. */
-    public List<Stretch> stretches() {
-        return List.copyOf(stretches);
+    public List<Extent> extents() {
+        return List.copyOf(extents);
     }
 
     /** Returns the records that do not match their checksum: torn writes and damage. Any field may be wrong. */

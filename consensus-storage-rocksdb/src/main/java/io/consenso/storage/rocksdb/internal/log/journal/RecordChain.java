@@ -3,7 +3,7 @@
 package io.consenso.storage.rocksdb.internal.log.journal;
 
 import io.consenso.storage.rocksdb.internal.file.DamagedRecordException;
-import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Stretch;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Extent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,10 +30,10 @@ public record RecordChain(List<Link> links, List<Gap> gaps, long last) {
     /** Sequence numbers without a record, both inclusive. */
     public record Gap(long first, long last) {}
 
-    /** A stretch whose records count up to the sequence number {@code last}. */
-    private record Candidate(Stretch stretch, long last) {
+    /** An extent whose records count up to the sequence number {@code last}. */
+    private record Candidate(Extent extent, long last) {
         long first() {
-            return stretch.first().sequence();
+            return extent.first().sequence();
         }
     }
 
@@ -43,8 +43,8 @@ public record RecordChain(List<Link> links, List<Gap> gaps, long last) {
      * @param from the first needed sequence number
      * @param started the last incarnation whose start was completed
      */
-    public static RecordChain of(List<Stretch> stretches, long from, long started) throws DamagedRecordException {
-        PriorityQueue<Candidate> lower = candidates(stretches, started);
+    public static RecordChain of(List<Extent> extents, long from, long started) throws DamagedRecordException {
+        PriorityQueue<Candidate> lower = candidates(extents, started);
         long last = lower.isEmpty() ? from - 1 : lower.element().last();
         List<Link> links = new ArrayList<>();
         List<Gap> gaps = new ArrayList<>();
@@ -72,28 +72,27 @@ public record RecordChain(List<Link> links, List<Gap> gaps, long last) {
     }
 
     /**
-     * Returns the stretches, the one with the highest number first. Leaves out records above the one with which a later
+     * Returns the extents, the one with the highest number first. Leaves out records above the one with which a later
      * incarnation began: that incarnation did not find them, and its replicas may have relied on this.
      */
-    private static PriorityQueue<Candidate> candidates(List<Stretch> stretches, long started) {
-        NavigableMap<Long, List<Stretch>> byIncarnation = new TreeMap<>();
-        for (Stretch stretch : stretches) {
+    private static PriorityQueue<Candidate> candidates(List<Extent> extents, long started) {
+        NavigableMap<Long, List<Extent>> byIncarnation = new TreeMap<>();
+        for (Extent extent : extents) {
             byIncarnation
-                    .computeIfAbsent(stretch.incarnation(), key -> new ArrayList<>())
-                    .add(stretch);
+                    .computeIfAbsent(extent.incarnation(), key -> new ArrayList<>())
+                    .add(extent);
         }
         PriorityQueue<Candidate> candidates =
                 new PriorityQueue<>(Comparator.comparingLong(Candidate::last).reversed());
         long laterBegin = Long.MAX_VALUE;
-        for (List<Stretch> incarnation : byIncarnation.descendingMap().values()) {
+        for (List<Extent> incarnation : byIncarnation.descendingMap().values()) {
             long limit = laterBegin;
-            for (Stretch stretch : incarnation) {
-                long first = stretch.first().sequence();
+            for (Extent extent : incarnation) {
+                long first = extent.first().sequence();
                 if (first <= limit) {
-                    candidates.add(
-                            new Candidate(stretch, Math.min(stretch.last().sequence(), limit)));
+                    candidates.add(new Candidate(extent, Math.min(extent.last().sequence(), limit)));
                 }
-                if (stretch.incarnation() <= started) {
+                if (extent.incarnation() <= started) {
                     laterBegin = Math.min(laterBegin, first);
                 }
             }
@@ -101,11 +100,14 @@ public record RecordChain(List<Link> links, List<Gap> gaps, long last) {
         return candidates;
     }
 
-    /** Prefers the copy that the writer of the next record has seen before it in the file, then the newest copy. */
-    private static Stretch choose(List<Candidate> copies, long sequence, @Nullable JournalRecord successor)
+    /**
+     * Chooses among the copies of a record. It prefers the nearest copy before the next record in the same file,
+     * because the writer of the next record has seen that copy. Otherwise it takes the copy of the newest incarnation.
+     */
+    private static Extent choose(List<Candidate> copies, long sequence, @Nullable JournalRecord successor)
             throws DamagedRecordException {
-        List<Stretch> all = copies.stream().map(Candidate::stretch).toList();
-        List<Stretch> preceding = all.stream()
+        List<Extent> all = copies.stream().map(Candidate::extent).toList();
+        List<Extent> preceding = all.stream()
                 .filter(copy -> successor != null
                         && copy.segment() == successor.segment()
                         && copy.first().at() < successor.at())
@@ -114,11 +116,11 @@ public record RecordChain(List<Link> links, List<Gap> gaps, long last) {
             return Collections.max(
                     preceding, Comparator.comparingLong(copy -> copy.first().at()));
         }
-        Stretch newest = Collections.max(
+        Extent newest = Collections.max(
                 all,
-                Comparator.comparingLong(Stretch::incarnation)
+                Comparator.comparingLong(Extent::incarnation)
                         .thenComparingLong(copy -> -copy.first().at()));
-        for (Stretch other : all) {
+        for (Extent other : all) {
             if (other.incarnation() == newest.incarnation()
                     && other.last().checksum() != newest.last().checksum()) {
                 throw new DamagedRecordException("its journal has different records with the number " + sequence

@@ -111,7 +111,7 @@ public final class SegmentPool implements Closeable {
                     && segment.size() > 0
                     && segment.isAllocated()
                     && !budget.allows(Use.GROWING, segmentBytes)) {
-                // It may have another size, but could not be replaced.
+                // Keep this segment as the spare even if its size is unusual, because there is no space for a new one.
                 free.add(segment);
             } else {
                 release(segment);
@@ -196,8 +196,8 @@ public final class SegmentPool implements Closeable {
     }
 
     /**
-     * Handles the failure of the first write to a segment. A larger one has no blocks before it is written. If it found
-     * no space, it is deleted, and this throws {@link StorageFullException}.
+     * Handles the failure of the first write to a segment. A segment above the usual size is not preallocated, so that
+     * write may find the disk full. Then this deletes the segment, and throws {@link StorageFullException}.
      */
     void failed(Segment segment, IOException failure) throws IOException {
         if (segment.size() > segmentBytes && isFull(failure)) {
@@ -295,7 +295,7 @@ public final class SegmentPool implements Closeable {
         long bytes = bytesOf(needed) + size;
         boolean isAllowed = bytes <= budget.journalBytesMax();
         deleteFree(budget.isShort(bytes, size) ? 0 : budget.journalBytesMax() - bytes);
-        // No record is written to a segment that another one follows.
+        // Only a segment with a successor can be recycled, because the last one still receives records.
         if (needed.size() <= 1) {
             return create(size);
         }

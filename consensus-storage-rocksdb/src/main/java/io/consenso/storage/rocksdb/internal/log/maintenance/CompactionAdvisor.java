@@ -45,7 +45,7 @@ public final class CompactionAdvisor {
     private int visited;
 
     /** The first record after the files that were old when the round began, or 0 if none was. */
-    private long youngSequence;
+    private long recentSequence;
 
     /** @param groups a view of all groups */
     public CompactionAdvisor(SpaceBudget budget, SegmentPool pool, Journal journal, Collection<Group> groups) {
@@ -61,8 +61,8 @@ public final class CompactionAdvisor {
         long done = Math.min(budget.segmentBytes(), written - roundBeganAtBytes);
         List<CompactionAdvice> advice = visitUpTo((int) (round.size() * done / budget.segmentBytes()));
         if (done == budget.segmentBytes()) {
-            youngSequence = findYoungSequence();
-            round = youngSequence == 0
+            recentSequence = findRecentSequence();
+            round = recentSequence == 0
                     ? List.of()
                     : groups.stream().map(Group::log).toList();
             visited = 0;
@@ -71,7 +71,7 @@ public final class CompactionAdvisor {
         return advice;
     }
 
-    private long findYoungSequence() {
+    private long findRecentSequence() {
         List<Segment> needed = pool.needed();
         long bytes = 0;
         for (int i = needed.size() - 1; i > 0; i--) {
@@ -90,16 +90,16 @@ public final class CompactionAdvisor {
         List<CompactionAdvice> advice = new ArrayList<>();
         while (visited < end) {
             RocksLog log = round.get(visited++);
-            JournalIndex.Tail young = log.journal().tailSince(youngSequence);
-            if (young != null && snapshotBytesMax(young) > 0) {
-                advice.add(new CompactionAdvice(log.group(), young.after(), snapshotBytesMax(young)));
+            JournalIndex.Tail recent = log.journal().tailSince(recentSequence);
+            if (recent != null && snapshotBytesMax(recent) > 0) {
+                advice.add(new CompactionAdvice(log.group(), recent.after(), snapshotBytesMax(recent)));
             }
         }
         return advice;
     }
 
-    private static long snapshotBytesMax(JournalIndex.Tail young) {
-        long saved = young.bytes() + young.entries() * ENTRY_COST_BYTES - SNAPSHOT_COST_BYTES;
-        return Math.min(saved, young.bytes()) / SNAPSHOT_BYTE_WEIGHT;
+    private static long snapshotBytesMax(JournalIndex.Tail recent) {
+        long saved = recent.bytes() + recent.entries() * ENTRY_COST_BYTES - SNAPSHOT_COST_BYTES;
+        return Math.min(saved, recent.bytes()) / SNAPSHOT_BYTE_WEIGHT;
     }
 }

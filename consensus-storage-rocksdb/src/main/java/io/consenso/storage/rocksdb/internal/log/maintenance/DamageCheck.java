@@ -13,7 +13,7 @@ import io.consenso.storage.rocksdb.internal.log.journal.JournalScan;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentReader;
-import io.consenso.storage.rocksdb.internal.log.table.Database;
+import io.consenso.storage.rocksdb.internal.log.table.LogDatabase;
 import io.consenso.storage.rocksdb.internal.log.table.LogTable;
 import java.io.Closeable;
 import java.io.IOException;
@@ -51,7 +51,11 @@ public final class DamageCheck implements Closeable {
     private static final int PAUSE_FACTOR = 100;
 
     private final Path directory;
-    private final Parts parts;
+    private final long storageId;
+    private final LogDatabase database;
+    private final LogTable logs;
+    private final SegmentPool pool;
+    private final Groups groups;
     private final long intervalNanos;
     private final Thread thread;
     private volatile boolean isClosed;
@@ -61,9 +65,6 @@ public final class DamageCheck implements Closeable {
     // Used by the thread only.
     private long workingSinceNanos;
     private long askAtNanos = System.nanoTime();
-
-    /** What is checked. */
-    public record Parts(long storageId, Database database, LogTable table, SegmentPool pool, Groups groups) {}
 
     /** The storage, as this class needs it. */
     public interface Groups {
@@ -76,9 +77,21 @@ public final class DamageCheck implements Closeable {
     }
 
     /** @param interval the pause between two passes; zero for no passes */
-    public DamageCheck(Path directory, Parts parts, Duration interval, String threadName) {
+    public DamageCheck(
+            Path directory,
+            long storageId,
+            LogDatabase database,
+            LogTable logs,
+            SegmentPool pool,
+            Groups groups,
+            Duration interval,
+            String threadName) {
         this.directory = directory;
-        this.parts = parts;
+        this.storageId = storageId;
+        this.database = database;
+        this.logs = logs;
+        this.pool = pool;
+        this.groups = groups;
         intervalNanos = TimeUnit.NANOSECONDS.convert(interval);
         thread = Surroundings.library().newThread(threadName, this::watch);
     }
@@ -114,11 +127,11 @@ public final class DamageCheck implements Closeable {
     public void pass(Runnable pace) throws IOException {
         List<IOException> failures = new ArrayList<>();
         attempt(() -> checkJournal(pace), failures);
-        for (Path table : parts.database().tables()) {
+        for (Path table : database.tables()) {
             attempt(() -> checkTable(table), failures);
             pace.run();
         }
-        for (Group group : parts.groups().all()) {
+        for (Group group : groups.all()) {
             attempt(() -> group.snapshots().check(pace), failures);
         }
         if (!failures.isEmpty()) {
@@ -140,8 +153,8 @@ public final class DamageCheck implements Closeable {
     }
 
     private void checkJournal(Runnable pace) throws IOException {
-        long last = parts.table().sequence();
-        List<Segment> segments = parts.pool().needed();
+        long last = logs.sequence();
+        List<Segment> segments = pool.needed();
         List<Long> firsts = segments.stream().map(Segment::firstSequence).toList();
         for (int i = 0; i < segments.size(); i++) {
             Segment segment = segments.get(i);
@@ -164,17 +177,17 @@ public final class DamageCheck implements Closeable {
 
     /** A file may be deleted or used again while it is read. */
     private boolean isNeeded(Segment segment, long first) {
-        return parts.pool().needed().contains(segment) && segment.firstSequence() == first;
+        return pool.needed().contains(segment) && segment.firstSequence() == first;
     }
 
     private long firstMissing(Segment segment, long first) throws IOException {
-        JournalScan scan = JournalScan.of(new SegmentReader(READ_BYTES), List.of(segment), parts.storageId(), first);
-        List<JournalScan.Stretch> stretches = new ArrayList<>(scan.stretches());
-        stretches.sort(Comparator.comparingLong(stretch -> stretch.first().sequence()));
+        JournalScan scan = JournalScan.of(new SegmentReader(READ_BYTES), List.of(segment), storageId, first);
+        List<JournalScan.Extent> extents = new ArrayList<>(scan.extents());
+        extents.sort(Comparator.comparingLong(extent -> extent.first().sequence()));
         long next = first;
-        for (JournalScan.Stretch stretch : stretches) {
-            if (stretch.first().sequence() <= next) {
-                next = Math.max(next, stretch.last().sequence() + 1);
+        for (JournalScan.Extent extent : extents) {
+            if (extent.first().sequence() <= next) {
+                next = Math.max(next, extent.last().sequence() + 1);
             }
         }
         return next;
@@ -186,27 +199,27 @@ public final class DamageCheck implements Closeable {
             reader.open(NativePath.of(table));
             reader.verifyChecksum();
         } catch (RocksDBException e) {
-            if (!parts.database().tables().contains(table)) {
+            if (!database.tables().contains(table)) {
                 return;
             }
             if (!Files.notExists(table) && !Diagnosis.isDamage(e)) {
                 throw new IOException(table + " cannot be read: " + e.getMessage(), e);
             }
-            parts.database().noteDamage();
+            database.noteDamage();
             LOG.warn("{} is damaged; RocksDB is rebuilt: {}", table, e.getMessage());
         }
     }
 
     /** Asks for snapshots, and replaces damaged files. */
     public void repair() throws IOException {
-        for (Group group : parts.groups().all()) {
+        for (Group group : groups.all()) {
             if (group.damage().isPresent()) {
-                parts.groups().askForSnapshot(group.log().group());
+                groups.askForSnapshot(group.log().group());
             }
         }
-        if ((isJournalDamaged || parts.database().isDamaged()) && System.nanoTime() - checkpointAtNanos >= 0) {
+        if ((isJournalDamaged || database.isDamaged()) && System.nanoTime() - checkpointAtNanos >= 0) {
             try {
-                parts.groups().checkpoint();
+                groups.checkpoint();
                 isJournalDamaged = false;
             } catch (IOException e) {
                 checkpointAtNanos = System.nanoTime() + RETRY_NANOS;

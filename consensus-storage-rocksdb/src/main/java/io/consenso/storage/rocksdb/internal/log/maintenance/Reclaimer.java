@@ -13,7 +13,7 @@ import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
 import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
 import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget.Use;
-import io.consenso.storage.rocksdb.internal.log.table.Database;
+import io.consenso.storage.rocksdb.internal.log.table.LogDatabase;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
- * Frees space when the {@link SpaceBudget} says that it is short, and after groups were removed. Its thread looks once
+ * Frees space when the {@link SpaceBudget} says that it is short, and after groups were removed. Its thread runs once
  * per second and after each new file of the journal, so it needs no write, and it repeats each step that has failed.
  *
  * <p>The storage deletes files of its journal, and compacts RocksDB if the result fits. Meanwhile it refuses commands
@@ -55,7 +55,7 @@ public final class Reclaimer implements Closeable {
 
     private final SpaceBudget budget;
     private final SegmentPool pool;
-    private final Database database;
+    private final LogDatabase database;
     private final Groups groups;
     private final Thread thread;
     private final AtomicLong removedBytes = new AtomicLong();
@@ -92,7 +92,7 @@ public final class Reclaimer implements Closeable {
         void run() throws IOException;
     }
 
-    public Reclaimer(SpaceBudget budget, SegmentPool pool, Database database, Groups groups, String threadName) {
+    public Reclaimer(SpaceBudget budget, SegmentPool pool, LogDatabase database, Groups groups, String threadName) {
         this.budget = budget;
         this.pool = pool;
         this.database = database;
@@ -106,7 +106,7 @@ public final class Reclaimer implements Closeable {
         pool.start(this::wake);
     }
 
-    /** Makes the thread look now. */
+    /** Makes the thread run now. */
     private void wake() {
         LockSupport.unpark(thread);
     }
@@ -133,8 +133,8 @@ public final class Reclaimer implements Closeable {
     private long lookAndChoosePause() {
         long start = System.nanoTime();
         try {
-            if (look()) {
-                // With thousands of groups, a look takes long. It must not keep a core busy.
+            if (runOnce()) {
+                // With thousands of groups, a run takes long. It must not keep a core busy.
                 return Math.min(PAUSE_NANOS, Math.max(SHORT_PAUSE_NANOS, 10 * (System.nanoTime() - start)));
             }
         } catch (IOException | RuntimeException e) {
@@ -144,7 +144,7 @@ public final class Reclaimer implements Closeable {
     }
 
     /** Takes the steps that are due. Returns whether space was short. */
-    public synchronized boolean look() throws IOException {
+    public synchronized boolean runOnce() throws IOException {
         boolean isLow = pool.takeRefusal();
         isLow |= !budget.measure();
         // In this order, no group that is counted as removed is among the logs.
@@ -166,7 +166,7 @@ public final class Reclaimer implements Closeable {
     /** Returns false if a step has failed. */
     private boolean reclaim(List<RocksLog> logs, boolean isShort, boolean isLow) throws IOException {
         if (!budget.allows(Use.FREEING, 0)) {
-            // Freeing space needs some.
+            // The steps that free space need some free space themselves.
             long bytes = Math.min(4 * SpaceBudget.OVERHEAD_BYTES, budget.segmentBytes() / 4);
             attempt(() -> pool.shortenSpare(bytes, budget.segmentBytes() - 2 * bytes));
         }

@@ -3,8 +3,8 @@
 package io.consenso.storage.rocksdb.internal.log.opening;
 
 import io.consenso.storage.rocksdb.internal.file.Refusals;
+import io.consenso.storage.rocksdb.internal.log.directory.HighWaterMark;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
-import io.consenso.storage.rocksdb.internal.log.directory.Mark;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalScan;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
@@ -24,7 +24,7 @@ final class FirstStart {
 
     /** Throws {@code UnusableStorageException} if the directory has been used. Call this before it is created again. */
     static void requireUnfinished(Path directory, Path journal, Identity identity) throws IOException {
-        if (Mark.readAny(directory) > SEQUENCE
+        if (HighWaterMark.readAny(directory) > SEQUENCE
                 || hasFiles(directory.resolve("snapshots"))
                 || hasLaterRecords(journal, identity)) {
             throw Refusals.damaged(
@@ -47,7 +47,7 @@ final class FirstStart {
     private static boolean hasLaterRecords(Path journal, Identity identity) throws IOException {
         List<Segment> segments = Files.isDirectory(journal) ? SegmentPool.list(journal) : List.of();
         return !JournalScan.of(new SegmentReader(256 << 10), segments, identity.storageId(), SEQUENCE + 1)
-                .stretches()
+                .extents()
                 .isEmpty();
     }
 }

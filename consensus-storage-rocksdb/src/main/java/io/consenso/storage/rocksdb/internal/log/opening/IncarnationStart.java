@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * the next start.
  */
 public record IncarnationStart(
-        Path directory, StorageOpening.Opened opened, SpaceBudget budget, SegmentPool pool, Journal journal) {
+        Path directory, StorageOpener.Opened opened, SpaceBudget budget, SegmentPool pool, Journal journal) {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
 
     /** More than a block of any file system. */
@@ -60,7 +60,7 @@ public record IncarnationStart(
             if (last == null || !isOnDisk(last)) {
                 throw e;
             }
-            StorageOpening.applyLast(opened.journal(), opened.table());
+            StorageOpener.applyLast(opened.journal(), opened.table());
             journal.skipRepeat();
             opened.table().apply(journal.sequence(), List.of());
         }
@@ -80,7 +80,7 @@ public record IncarnationStart(
                 throw e;
             }
             if (!pool.shortenSpare(IDENTITY_BYTES, IDENTITY_BYTES)) {
-                opened.database().deleteNotes();
+                opened.database().deleteDiagnosticFiles();
             }
             next.write(directory);
         }

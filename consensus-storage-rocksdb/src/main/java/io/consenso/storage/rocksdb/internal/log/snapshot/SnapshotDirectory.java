@@ -42,8 +42,8 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
     private final DiskReserve reserve;
     private volatile @Nullable StoredSnapshot newest;
     private volatile @Nullable IOException damage;
-    private @Nullable SnapshotWriting creating;
-    private @Nullable SnapshotWriting fetching;
+    private @Nullable SnapshotWriter creating;
+    private @Nullable SnapshotWriter fetching;
     private boolean isClosed;
 
     /**
@@ -232,7 +232,7 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
         if (creating != null) {
             creating.close();
         }
-        creating = SnapshotWriting.create(this, createFile(), meta);
+        creating = SnapshotWriter.create(this, createFile(), meta);
         return creating;
     }
 
@@ -243,7 +243,7 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
         if (fetching != null) {
             fetching.close();
         }
-        fetching = SnapshotWriting.fetch(this, fetchFile(), expected);
+        fetching = SnapshotWriter.fetch(this, fetchFile(), expected);
         return fetching;
     }
 
@@ -282,8 +282,8 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
     @Override
     @SuppressWarnings("try") // javac warns about resources that their try block does not use
     public synchronized void close() throws IOException {
-        try (SnapshotWriting first = creating;
-                SnapshotWriting second = fetching) {
+        try (SnapshotWriter first = creating;
+                SnapshotWriter second = fetching) {
             // Both are closed, even if one of them fails to close.
         } finally {
             isClosed = true;

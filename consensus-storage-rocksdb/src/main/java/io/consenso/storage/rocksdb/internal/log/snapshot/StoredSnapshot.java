@@ -57,7 +57,10 @@ final class StoredSnapshot {
         isVerified = true;
     }
 
-    /** Notes that this part is about to be sent. A fetch that follows a complete one may be due to a wrong checksum. */
+    /**
+     * Records that this part is about to be sent. If a fetch begins after a complete one, the peer may have found a
+     * wrong checksum, so the file must be verified again.
+     */
     void sending(long offset, int length) {
         if (offset == 0 && wasSent) {
             wasSent = false;

@@ -3,9 +3,9 @@
 package io.consenso.storage.rocksdb.internal.log.table;
 
 import io.consenso.Bytes;
+import io.consenso.storage.rocksdb.internal.log.format.ChecksummedRecord;
 import io.consenso.storage.rocksdb.internal.log.format.GroupNames;
 import io.consenso.storage.rocksdb.internal.log.format.Keys;
-import io.consenso.storage.rocksdb.internal.log.format.Sealed;
 import io.consenso.storage.rocksdb.internal.log.format.StorageRecord;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
@@ -34,12 +34,12 @@ import org.rocksdb.WriteBatch;
  * entries that only the failed one may have added.
  */
 public final class Checkpoint implements SegmentPool.Checkpoints {
-    private final Database database;
+    private final LogDatabase database;
     private final SpaceBudget budget;
     private final LogTable table;
     private final long storageId;
 
-    public Checkpoint(Database database, LogTable table, long storageId, SpaceBudget budget) {
+    public Checkpoint(LogDatabase database, LogTable table, long storageId, SpaceBudget budget) {
         this.budget = budget;
         this.database = database;
         this.table = table;
@@ -101,7 +101,7 @@ public final class Checkpoint implements SegmentPool.Checkpoints {
                 int group = name.getKey();
                 byte[] key = Keys.of(Keys.STORAGE, group);
                 byte[] stored = name.getValue().toArray();
-                batch.put(key, Sealed.seal(key, stored));
+                batch.put(key, ChecksummedRecord.seal(key, stored));
                 if (GroupNames.isRemoved(stored)) {
                     batch.deleteRange(Keys.of(group, 0), Keys.of(group, Long.MAX_VALUE));
                     removed.add(group);

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * The current {@link LogState} of a group. One thread at a time stages changes and publishes them together. Any thread
  * reads what is published, without a lock.
  *
- * <p>Nearly every write appends entries of the last epoch. That only raises a number. A new state would be a young
- * object in an old one, and with many groups the garbage collector needs more time for that than the write.
+ * <p>Nearly every write appends entries of the last epoch. Such a write only raises the last index, and allocates no
+ * new state. A new state would be a young object that an old object refers to. With many groups, tracking those
+ * references costs the garbage collector more time than the write takes.
  */
 final class CurrentState {
     private volatile Version published = new Version(LogState.EMPTY, null, 0);
@@ -25,7 +26,7 @@ final class CurrentState {
 
     private long stagedLast;
 
-    /** A state with another hard state, and with more entries of its last epoch. */
+    /** A base state, with the hard state and the last index that later appends in the same epoch have set. */
     private static final class Version {
         private final LogState base;
         private final @Nullable Bytes hardState;

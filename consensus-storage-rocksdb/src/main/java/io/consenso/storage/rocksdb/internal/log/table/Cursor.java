@@ -13,9 +13,9 @@ import org.rocksdb.RocksIterator;
  */
 public final class Cursor implements AutoCloseable {
     private final RocksIterator iterator;
-    private final Database.Shared shared;
+    private final LogDatabase.Shared shared;
 
-    Cursor(RocksIterator iterator, Database.Shared shared) {
+    Cursor(RocksIterator iterator, LogDatabase.Shared shared) {
         this.iterator = iterator;
         this.shared = shared;
     }

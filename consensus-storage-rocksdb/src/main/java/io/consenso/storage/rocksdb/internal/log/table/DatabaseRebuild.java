@@ -60,13 +60,13 @@ public final class DatabaseRebuild {
      * @param moves one for each group
      * @param checkpoint the write of these moves, with all names
      */
-    static void run(Database database, List<LogMove> moves, WriteBatch checkpoint)
+    static void run(LogDatabase database, List<LogMove> moves, WriteBatch checkpoint)
             throws IOException, RocksDBException {
         Path directory = database.directory();
         finish(directory);
         try {
             DurableFiles.createDirectories(copy(directory));
-            try (Database target = Database.open(copy(directory), RocksOptions.defaults(), true)) {
+            try (LogDatabase target = LogDatabase.open(copy(directory), RocksOptions.defaults(), true)) {
                 copyEntries(database, moves, target);
                 target.write(checkpoint);
             }
@@ -81,7 +81,7 @@ public final class DatabaseRebuild {
         database.rebuilt();
     }
 
-    private static void copyEntries(Database source, List<LogMove> moves, Database target)
+    private static void copyEntries(LogDatabase source, List<LogMove> moves, LogDatabase target)
             throws IOException, RocksDBException {
         try (WriteBatch batch = new WriteBatch()) {
             for (LogMove move : moves) {
@@ -98,7 +98,7 @@ public final class DatabaseRebuild {
         }
     }
 
-    private static byte[] read(Database source, RocksLog log, long index) throws IOException {
+    private static byte[] read(LogDatabase source, RocksLog log, long index) throws IOException {
         try {
             byte[] stored = source.get(Keys.of(log.number(), index));
             if (stored != null) {

@@ -85,7 +85,7 @@ record LogMove(
     }
 
     /** Frees the disk space of compacted entries. */
-    void dropFiles(Database database) throws IOException {
+    void dropFiles(LogDatabase database) throws IOException {
         if (deleteTo > 0) {
             database.dropFiles(Keys.of(log.number(), 1), Keys.of(log.number(), deleteTo + 1));
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * was written or when it is replayed. Its monitor guards all changes of the logs.
  */
 public final class LogTable {
-    private final Database database;
+    private final LogDatabase database;
     private final Map<Integer, RocksLog> logs = new TreeMap<>();
     private final Map<Integer, String> removed = new TreeMap<>();
 
@@ -29,7 +29,7 @@ public final class LogTable {
     private int lastNumber;
     private long sequence;
 
-    public LogTable(Database database) {
+    public LogTable(LogDatabase database) {
         this.database = database;
     }
 

@@ -9,7 +9,7 @@ import io.consenso.storage.rocksdb.internal.log.format.StorageRecord;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalRecord;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalSalvage;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalScan;
-import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Stretch;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Extent;
 import io.consenso.storage.rocksdb.internal.log.journal.RecordChain;
 import io.consenso.storage.rocksdb.internal.log.journal.RecoveredJournal;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
@@ -36,11 +36,11 @@ public final class Recovery {
 
     private final Path directory;
     private final Identity identity;
-    private final Database database;
+    private final LogDatabase database;
     private final LogTable table;
     private final SegmentReader reader = new SegmentReader(READ_BYTES);
 
-    public Recovery(Path directory, Identity identity, Database database, LogTable table) {
+    public Recovery(Path directory, Identity identity, LogDatabase database, LogTable table) {
         this.directory = directory;
         this.identity = identity;
         this.database = database;
@@ -55,21 +55,17 @@ public final class Recovery {
      */
     public RecoveredJournal read(List<Segment> segments, long acknowledged) throws IOException {
         StorageRecord stored = storageRecord();
-        new DatabaseReading(database, table).run();
+        new DatabaseLoader(database, table).run();
         JournalScan scan = JournalScan.of(reader, segments, identity.storageId(), stored.from());
         long durable = Math.max(acknowledged, stored.sequence());
-        RecordChain valid = RecordChain.of(scan.stretches(), stored.from(), identity.incarnation());
+        RecordChain valid = RecordChain.of(scan.extents(), stored.from(), identity.incarnation());
         JournalSalvage.run(reader, scan, valid, durable, identity.incarnation());
-        RecordChain chain = RecordChain.of(scan.stretches(), stored.from(), identity.incarnation());
-        check(scan.stretches(), chain, durable);
-        List<Segment> needed = order(scan.stretches(), chain, stored.from());
+        RecordChain chain = RecordChain.of(scan.extents(), stored.from(), identity.incarnation());
+        check(scan.extents(), chain, durable);
+        List<Segment> needed = order(scan.extents(), chain, stored.from());
         JournalRecord last = replay(chain);
         return new RecoveredJournal(
-                needed,
-                last,
-                last == null ? stored.from() : last.sequence(),
-                highestIncarnation(scan),
-                scan.stretches());
+                needed, last, last == null ? stored.from() : last.sequence(), highestIncarnation(scan), scan.extents());
     }
 
     private StorageRecord storageRecord() throws IOException {
@@ -91,7 +87,7 @@ public final class Recovery {
      * A write begins only after the previous one is on disk. So a power failure damages at most the last record, which
      * was not acknowledged. It is then missing here. Any other missing record was lost later.
      */
-    private void check(List<Stretch> all, RecordChain chain, long acknowledged) throws UnusableStorageException {
+    private void check(List<Extent> all, RecordChain chain, long acknowledged) throws UnusableStorageException {
         if (!chain.gaps().isEmpty()) {
             RecordChain.Gap gap = chain.gaps().get(0);
             throw Refusals.damaged(
@@ -114,19 +110,19 @@ public final class Recovery {
     }
 
     /** A start that was interrupted before it wrote the identity has written only one record. */
-    private boolean wasUsedAfterIdentity(List<Stretch> all) {
+    private boolean wasUsedAfterIdentity(List<Extent> all) {
         Set<Long> seen = new HashSet<>();
         return all.stream()
-                .filter(stretch -> stretch.incarnation() > identity.incarnation())
-                .anyMatch(stretch -> !stretch.first().equals(stretch.last()) || !seen.add(stretch.incarnation()));
+                .filter(extent -> extent.incarnation() > identity.incarnation())
+                .anyMatch(extent -> !extent.first().equals(extent.last()) || !seen.add(extent.incarnation()));
     }
 
-    private static long highestIncarnation(List<Stretch> all) {
-        return all.stream().mapToLong(Stretch::incarnation).max().orElse(0);
+    private static long highestIncarnation(List<Extent> all) {
+        return all.stream().mapToLong(Extent::incarnation).max().orElse(0);
     }
 
     private long highestIncarnation(JournalScan scan) {
-        long valid = Math.max(identity.incarnation(), highestIncarnation(scan.stretches()));
+        long valid = Math.max(identity.incarnation(), highestIncarnation(scan.extents()));
         return scan.invalid().stream()
                 .mapToLong(JournalRecord::incarnation)
                 .filter(torn -> torn <= valid + INTERRUPTED_STARTS_MAX)
@@ -137,7 +133,7 @@ public final class Recovery {
      * Returns the segments in the order in which they may be used again. Only the chain decides it. Segments with other
      * copies come first. They are kept, because the last record of the chain may be only in a cache.
      */
-    private List<Segment> order(List<Stretch> all, RecordChain chain, long from) throws UnusableStorageException {
+    private List<Segment> order(List<Extent> all, RecordChain chain, long from) throws UnusableStorageException {
         Set<Segment> chained = new LinkedHashSet<>();
         JournalRecord previous = null;
         for (RecordChain.Link link : chain.links()) {
@@ -151,9 +147,9 @@ public final class Recovery {
             previous = first;
         }
         Set<Segment> ordered = new LinkedHashSet<>();
-        for (Stretch stretch : all) {
-            if (!chained.contains(stretch.segment()) && ordered.add(stretch.segment())) {
-                stretch.segment().setFirstSequence(from);
+        for (Extent extent : all) {
+            if (!chained.contains(extent.segment()) && ordered.add(extent.segment())) {
+                extent.segment().setFirstSequence(from);
             }
         }
         ordered.addAll(chained);

@@ -36,7 +36,7 @@ public final class RocksLog implements Log, GroupChange.Target {
 
     private final String group;
     private final int number;
-    private final Database database;
+    private final LogDatabase database;
     private final Object changing;
     private final JournalIndex journal = new JournalIndex();
     private final StoredEntries stored = new StoredEntries();
@@ -49,7 +49,7 @@ public final class RocksLog implements Log, GroupChange.Target {
     private volatile @Nullable DamagedEntries damaged;
 
     /** @param changing the monitor that is held during each change */
-    RocksLog(String group, int number, Database database, Object changing) {
+    RocksLog(String group, int number, LogDatabase database, Object changing) {
         this.group = group;
         this.number = number;
         this.database = database;
@@ -184,7 +184,7 @@ public final class RocksLog implements Log, GroupChange.Target {
     @Override
     @SuppressWarnings("try") // javac warns about a resource that its try block does not use
     public List<Entry> entries(long from, long toExclusive, long bytesMax) {
-        try (Database.Shared open = database.enter()) {
+        try (LogDatabase.Shared open = database.enter()) {
             try {
                 return new Reading(state.get(), toExclusive, bytesMax).from(from);
             } catch (IOException e) {

@@ -50,7 +50,10 @@ final class StoredEntries {
         truncatedFrom = Math.min(truncatedFrom, from);
     }
 
-    /** Returns what must change in RocksDB so that it contains the state and these runs, which ascend. Returns nothing if that is nothing, unless it is forced. */
+    /**
+     * Returns the changes after which RocksDB contains the state and these runs. The runs must be in ascending order.
+     * Returns empty if nothing must change and {@code isForced} is false.
+     */
     Optional<LogMove> move(RocksLog log, LogState state, List<JournalRun> runs, boolean isForced) {
         Attempt failed = attempt == null ? Attempt.NONE : attempt;
         Attempt next = failed.with(truncatedFrom, runs);

@@ -3,9 +3,9 @@
 package io.consenso.storage.rocksdb.internal.state.batch;
 
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
-import io.consenso.storage.rocksdb.internal.state.rows.Gaps;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import io.consenso.storage.rocksdb.internal.state.rows.TombstoneRanges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,12 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that are not in RocksDB yet, with one save point. Those after it are sorted by key, and those before it are
- * {@link BufferedRows}. These wait until there are enough, or until a scan, a view or a capture needs them. A
- * deleted range hides older rows, and goes to RocksDB at the next save point.
+ * Holds the writes that are not in RocksDB yet, with one save point.
  *
- * <p>RocksDB's own indexed batch rebuilds its whole index at each rollback, so an entry with many rejected commands would
- * take quadratic time. Its iterators also must not be used across a write.
+ * <p>The <em>unsaved</em> writes come after the save point. They are sorted by key, and are rolled back if their
+ * command is rejected. The <em>saved</em> writes wait in {@link BufferedRows} until the buffer is full, or until a
+ * scan, a view or a capture needs them. A deleted range hides older rows, and goes to RocksDB at the next save point.
+ *
+ * <p>RocksDB's own indexed batch rebuilds its whole index at each rollback, so an entry with many rejected commands
+ * would take quadratic time. Its iterators also must not be used across a write.
  */
 public final class IndexedBatch {
     private static final byte[] DELETION = new byte[0];
@@ -33,7 +35,7 @@ public final class IndexedBatch {
     private final StateDatabase database;
     private final Map<String, BufferedRows> saved = new HashMap<>();
     private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
-    private final Map<String, Gaps> deleted = new HashMap<>();
+    private final Map<String, TombstoneRanges> deleted = new HashMap<>();
     private final EarlyDeletions early;
 
     /** The families with {@link #unsaved} writes, so that a command does not pay for all others. */
@@ -93,33 +95,33 @@ public final class IndexedBatch {
     /** Reads like {@link StateDatabase#read}, but around the deleted ranges. The target is empty. */
     private boolean readSaved(
             String family, KeyRange range, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
-        Gaps ranges = deleted.get(family);
+        TombstoneRanges ranges = deleted.get(family);
         KeyRange rest = range;
         while (!rest.isEmpty()) {
-            KeyRange gap = ranges == null ? null : ranges.next(rest, Gaps.LATEST);
-            if (gap == null) {
+            KeyRange skipped = ranges == null ? null : ranges.next(rest, TombstoneRanges.LATEST);
+            if (skipped == null) {
                 return database.read(null, family, rest, rowsMax, target);
             }
-            database.read(null, family, rest.before(gap), rowsMax, target);
+            database.read(null, family, rest.before(skipped), rowsMax, target);
             if (!target.isEmpty()) {
                 return true;
             }
-            rest = rest.past(gap);
+            rest = rest.past(skipped);
         }
         return false;
     }
 
     private boolean isInDeletedRange(String family, byte[] key) {
-        Gaps ranges = deleted.get(family);
+        TombstoneRanges ranges = deleted.get(family);
         return ranges != null && ranges.find(key) != null;
     }
 
     /** Returns the ranges that were deleted after the save point. The {@link #unsaved} writes in them still count. */
     public List<KeyRange> deletedRanges(String family) {
-        Gaps ranges = deleted.get(family);
+        TombstoneRanges ranges = deleted.get(family);
         return ranges == null
                 ? List.of()
-                : ranges.all().stream().map(Gaps.Gap::keys).toList();
+                : ranges.all().stream().map(TombstoneRanges.Range::keys).toList();
     }
 
     /** Returns the writes after the save point. See {@link #isDeletion}. */
@@ -178,7 +180,7 @@ public final class IndexedBatch {
 
     /** Deletes the keys of a range that were written before the save point. Uncounted, like {@link #putUncounted}. */
     public void deleteSaved(String family, KeyRange range) {
-        deleted.computeIfAbsent(family, name -> new Gaps()).add(range, 0, List.of());
+        deleted.computeIfAbsent(family, name -> new TombstoneRanges()).add(range, 0, List.of());
     }
 
     /**
@@ -190,12 +192,12 @@ public final class IndexedBatch {
         early.delete(family, keys);
     }
 
-    /** Passes on the families and keys of {@link #deleteEarly} in parts. The follower may write and save. */
-    public void keepEarlyDeletions(BiConsumer<String, List<byte[]>> follower) {
-        early.end(follower);
+    /** Passes on the families and keys of {@link #deleteEarly} in parts. The listener may write and save. */
+    public void keepEarlyDeletions(BiConsumer<String, List<byte[]>> listener) {
+        early.end(listener);
     }
 
-    /** Does nothing if they were kept. */
+    /** Restores the rows that {@link #deleteEarly} has deleted. Does nothing after {@link #keepEarlyDeletions}. */
     public void undoEarlyDeletions() {
         early.undo();
     }

@@ -16,8 +16,8 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rows of a range in portions, and merges them with writes that are not in RocksDB yet. It holds no native
- * iterator between two portions, so it need not be closed.
+ * Reads the rows of a range in batches, and merges them with writes that are not in RocksDB yet. It holds no native
+ * iterator between two batches, so it need not be closed.
  */
 public final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
     private static final int FIRST_ROWS = 8;

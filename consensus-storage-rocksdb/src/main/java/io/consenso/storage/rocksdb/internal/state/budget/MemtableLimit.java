@@ -83,7 +83,7 @@ public final class MemtableLimit {
             add(estimate);
             if (isOverLimit()) {
                 long began = System.nanoTime();
-                relieve(this, began);
+                flushAndThrottle(this, began);
                 waitedNanos.addAndGet(System.nanoTime() - began);
             }
         }
@@ -121,7 +121,7 @@ public final class MemtableLimit {
         }
     }
 
-    private synchronized void relieve(Account writer, long beganNanos) {
+    private synchronized void flushAndThrottle(Account writer, long beganNanos) {
         if (!writer.isOverLimit()) {
             return;
         }

@@ -56,7 +56,10 @@ public final class SharedFiles {
         affected.forEach(Runnable::run);
     }
 
-    /** Each change writes a file in each affected database, so there are only a few steps. */
+    /**
+     * Returns the highest limit with which all files fit. It tries only a few values, by halving, because each change
+     * of the limit writes a file in each affected database.
+     */
     private int highestLimit() {
         int tried = LIMIT_MAX;
         while (tried > LIMIT_MIN && openFiles(tried) > filesMax) {

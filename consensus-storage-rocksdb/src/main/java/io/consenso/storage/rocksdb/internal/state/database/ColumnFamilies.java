@@ -39,7 +39,7 @@ public final class ColumnFamilies {
     private final SharedDatabase shared;
     private volatile Map<String, Family> current;
 
-    /** Their files stay until their handles are closed. Guarded by this. */
+    /** The dropped families whose handles are still open, and whose files therefore stay. Guarded by this. */
     private final List<Family> dropped = new ArrayList<>();
 
     /** Equal only to itself, because comparing handles calls RocksDB. */
@@ -177,7 +177,7 @@ public final class ColumnFamilies {
         pinned.put(snapshot, current);
     }
 
-    /** Any thread. */
+    /** Releases the families that {@link #pin} has kept for a snapshot. Any thread may call it. */
     void unpin(ReadOptions snapshot) {
         pinned.remove(snapshot);
         closeUnused(List.of());

@@ -3,9 +3,9 @@
 package io.consenso.storage.rocksdb.internal.state.database;
 
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
-import io.consenso.storage.rocksdb.internal.state.rows.Gaps;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import io.consenso.storage.rocksdb.internal.state.rows.TombstoneRanges;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,22 +20,35 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads ranges of one column family, and jumps over deleted rows. An iterator of RocksDB steps over each of these until a
- * compaction removes it, so the first row of a queue would get ever more expensive. A read that has passed many of them
- * leaves a {@linkplain Gaps gap}, and a put takes its key out of that. Gaps change only the time of a read.
+ * Reads ranges of one column family, and skips deleted rows. An iterator of RocksDB steps over each tombstone until a
+ * compaction removes it, so reading the first row of a queue would get ever more expensive.
+ *
+ * <p>For example, a queue has deleted the keys 1 to 9,999. A read steps over their tombstones, finds the key 10,000,
+ * and adds all keys below it to the {@link TombstoneRanges}. The next read seeks directly to 10,000. If a command then
+ * puts the key 500, the range is split around that key. Forgetting a range only costs time, but a range that misses a
+ * put would hide a row.
  *
  * <p>One thread writes, reads the latest rows and takes snapshots. Any thread reads snapshots.
  */
 final class FamilyReader {
-    private static final long GAP_BYTES_MAX = 2 << 20;
+    private static final long RANGES_BYTES_MAX = 2 << 20;
 
-    /** How many parts of split gaps wait for their test. In a short queue, reads join them before that. */
+    /**
+     * How many parts of split ranges may wait for {@link #dropIfShort}. That test costs a read. In a short queue, reads
+     * merge the parts again while they wait, so the test is not needed.
+     */
     private static final int UNTESTED_MAX = 32;
 
-    /** From so many puts of one write into a gap on, one test for all is cheaper than a part between each two. */
+    /**
+     * If one write puts at least this many rows into a tombstone range, the rest of the range is tested at once. That
+     * is cheaper than splitting the range at each put and testing each part.
+     */
     private static final int BURST_ROWS = 4;
 
-    /** How many rows of a queue are read at once. Passing them after their deletion must not get a read stuck. */
+    /**
+     * How many rows of a queue are read at once. It is below the skip limit of a {@link ScanBatch}, so that the next
+     * read can step over their tombstones.
+     */
     private static final int HEAD_ROWS = 32;
 
     private final RocksDB db;
@@ -44,16 +57,19 @@ final class FamilyReader {
     private final Collection<Long> snapshots;
 
     // Guarded by this.
-    private final Gaps gaps = new Gaps();
+    private final TombstoneRanges tombstoneRanges = new TombstoneRanges();
     private final List<Candidate> candidates = new ArrayList<>();
 
     // Of the thread that writes.
-    private final Deque<Gaps.Gap> untested = new ArrayDeque<>();
-    private final QueueHeads heads = new QueueHeads();
+    private final Deque<TombstoneRanges.Range> untested = new ArrayDeque<>();
+    private final QueueHeadCache heads = new QueueHeadCache();
     private long splits;
 
-    /** Whether puts must be compared with gaps. It is set before the read that finds the first one. */
-    private volatile boolean isWatched;
+    /**
+     * Whether puts must be compared with the tombstone ranges. A reader of a snapshot sets this before it checks a
+     * candidate, so that no concurrent put is missed.
+     */
+    private volatile boolean tracksWrites;
 
     /** Keys that had no rows in a snapshot. Puts shorten it while a read checks the latest rows. */
     private static final class Candidate {
@@ -64,8 +80,8 @@ final class FamilyReader {
         }
     }
 
-    /** @param jumps how many gaps lay before the first row */
-    private record Found(Portion portion, int jumps) {}
+    /** @param jumps how many tombstone ranges lay before the first row */
+    private record Found(ScanBatch batch, int jumps) {}
 
     /** @param snapshots the sequence numbers of the open snapshots, at any time */
     FamilyReader(RocksDB db, ColumnFamilyHandle family, ReadOptions latest, Collection<Long> snapshots) {
@@ -75,87 +91,93 @@ final class FamilyReader {
         this.snapshots = snapshots;
     }
 
-    /** See {@link StateDatabase#read}. The sequence number is that of the options, or {@link Gaps#LATEST}. */
+    /**
+     * See {@link StateDatabase#read}. The sequence number is that of the options, or {@link TombstoneRanges#LATEST}.
+     */
     boolean read(
             ReadOptions from, long sequence, KeyRange range, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target)
             throws RocksDBException {
-        boolean usesHeads = sequence == Gaps.LATEST && rowsMax <= HEAD_ROWS;
+        boolean usesHeads = sequence == TombstoneRanges.LATEST && rowsMax <= HEAD_ROWS;
         List<Map.Entry<byte[], byte[]>> head = usesHeads ? heads.read(range, rowsMax) : null;
         if (head != null && !head.isEmpty()) {
             target.addAll(head);
             return true;
         }
-        // If all rows of a window were deleted, it belongs to a queue.
+        // An empty head means that all cached rows were deleted. The range is used as a queue, so read ahead.
         Found found = find(from, sequence, range, head == null ? rowsMax : HEAD_ROWS, true);
-        Portion portion = found.portion();
+        ScanBatch batch = found.batch();
         if (usesHeads && found.jumps() > 0) {
-            heads.add(range, portion);
+            heads.add(range, batch);
         }
-        target.addAll(portion.rows());
-        boolean isStuck = portion.end() == Portion.End.STUCK;
-        // A snapshot needs a second read to extend a gap, so it waits until that pays.
-        if (found.jumps() > (sequence == Gaps.LATEST ? 0 : 2)
-                && !(isStuck && portion.rows().isEmpty())) {
-            learn(portion.emptyStart(range), sequence);
+        target.addAll(batch.rows());
+        boolean isAtSkipLimit = batch.end() == ScanBatch.End.AT_SKIP_LIMIT;
+        // Extend the tombstone ranges up to the first row. A reader of a snapshot needs a second read for that, which
+        // pays only if it has skipped several ranges.
+        if (found.jumps() > (sequence == TombstoneRanges.LATEST ? 0 : 2)
+                && !(isAtSkipLimit && batch.rows().isEmpty())) {
+            rememberEmpty(batch.emptyStart(range), sequence);
         }
-        if (!isStuck) {
-            return portion.end() == Portion.End.OF_PORTION;
+        if (!isAtSkipLimit) {
+            return batch.end() == ScanBatch.End.OF_BATCH;
         }
-        KeyRange rest = portion.rest(range);
-        Portion next = find(from, sequence, rest, 1, false).portion();
+        KeyRange rest = batch.rest(range);
+        ScanBatch next = find(from, sequence, rest, 1, false).batch();
         target.addAll(next.rows());
-        learn(next.emptyStart(rest), sequence);
+        rememberEmpty(next.emptyStart(rest), sequence);
         return !next.rows().isEmpty();
     }
 
     /** Returns the latest rows of a range if one cheap read finds them all. */
     @Nullable
     List<Map.Entry<byte[], byte[]>> readIfFew(KeyRange range, int rowsMax) throws RocksDBException {
-        Portion portion = find(latest, Gaps.LATEST, range, rowsMax, true).portion();
-        return portion.end() == Portion.End.OF_RANGE ? portion.rows() : null;
+        ScanBatch batch =
+                find(latest, TombstoneRanges.LATEST, range, rowsMax, true).batch();
+        return batch.end() == ScanBatch.End.OF_RANGE ? batch.rows() : null;
     }
 
-    /** Reads between the gaps, and ends at the first one that follows a row. */
-    private Found find(ReadOptions from, long sequence, KeyRange range, int rowsMax, boolean mayGetStuck)
+    /** Reads between the tombstone ranges, and ends at the first one that follows a row. */
+    private Found find(ReadOptions from, long sequence, KeyRange range, int rowsMax, boolean limitsSkips)
             throws RocksDBException {
         KeyRange rest = range;
         for (int jumps = 0; ; jumps++) {
-            KeyRange gap = nextGap(rest, sequence);
-            KeyRange part = gap == null ? rest : rest.before(gap);
-            Portion portion =
-                    part.isEmpty() ? Portion.NONE : Portion.read(db, family, from, part, rowsMax, mayGetStuck);
-            if (gap == null || portion.end() != Portion.End.OF_RANGE) {
-                return new Found(portion, jumps);
+            KeyRange tombstones = nextTombstoneRange(rest, sequence);
+            KeyRange part = tombstones == null ? rest : rest.before(tombstones);
+            ScanBatch batch =
+                    part.isEmpty() ? ScanBatch.NONE : ScanBatch.read(db, family, from, part, rowsMax, limitsSkips);
+            if (tombstones == null || batch.end() != ScanBatch.End.OF_RANGE) {
+                return new Found(batch, jumps);
             }
-            rest = rest.past(gap);
-            if (!portion.rows().isEmpty()) {
-                return new Found(rest.isEmpty() ? portion : new Portion(portion.rows(), Portion.End.OF_PORTION), jumps);
+            rest = rest.past(tombstones);
+            if (!batch.rows().isEmpty()) {
+                return new Found(rest.isEmpty() ? batch : new ScanBatch(batch.rows(), ScanBatch.End.OF_BATCH), jumps);
             }
         }
     }
 
-    private synchronized @Nullable KeyRange nextGap(KeyRange range, long sequence) {
-        return gaps.next(range, sequence);
+    private synchronized @Nullable KeyRange nextTombstoneRange(KeyRange range, long sequence) {
+        return tombstoneRanges.next(range, sequence);
     }
 
-    private void learn(KeyRange empty, long sequence) throws RocksDBException {
+    private void rememberEmpty(KeyRange empty, long sequence) throws RocksDBException {
         if (empty.isEmpty()) {
             return;
-        } else if (sequence == Gaps.LATEST) {
-            addGap(empty);
+        } else if (sequence == TombstoneRanges.LATEST) {
+            addTombstoneRange(empty);
             return;
         }
-        // Each put since the snapshot is found by this read, or reaches the candidate.
+        // The keys are empty in the snapshot, but may have rows by now. The read below finds each put that came before
+        // the candidate was registered, and each later put shortens the candidate.
         var candidate = new Candidate(empty);
         synchronized (this) {
-            isWatched = true;
+            tracksWrites = true;
             candidates.add(candidate);
         }
         try {
-            KeyRange stillEmpty =
-                    find(latest, Gaps.LATEST, empty, 1, false).portion().emptyStart(empty);
+            KeyRange stillEmpty = find(latest, TombstoneRanges.LATEST, empty, 1, false)
+                    .batch()
+                    .emptyStart(empty);
             synchronized (this) {
-                addGap(candidate.keys.within(stillEmpty));
+                addTombstoneRange(candidate.keys.within(stillEmpty));
             }
         } finally {
             synchronized (this) {
@@ -165,41 +187,46 @@ final class FamilyReader {
     }
 
     /** Call it after RocksDB has deleted the range. */
-    void followDeletion(KeyRange range) {
+    void onRangeDeletion(KeyRange range) {
         heads.clear();
-        addGap(range);
+        addTombstoneRange(range);
     }
 
     /** Notes that these keys have no rows now. */
-    private synchronized void addGap(KeyRange empty) {
-        isWatched = true;
-        gaps.add(empty, db.getLatestSequenceNumber(), snapshots);
-        gaps.trim(GAP_BYTES_MAX);
+    private synchronized void addTombstoneRange(KeyRange empty) {
+        tracksWrites = true;
+        tombstoneRanges.add(empty, db.getLatestSequenceNumber(), snapshots);
+        tombstoneRanges.trim(RANGES_BYTES_MAX);
     }
 
-    /** Takes the keys of puts out of the gaps. Call it after RocksDB has the rows, and before the next snapshot. */
-    void follow(List<Row> written) throws RocksDBException {
-        if (!isWatched) {
+    /**
+     * Takes the keys of puts out of the tombstone ranges. Call it after RocksDB has the rows, and before the next
+     * snapshot.
+     */
+    void onWrite(List<Row> written) throws RocksDBException {
+        if (!tracksWrites) {
             return;
         }
         boolean testsBursts = true;
         for (int i = 0; i < written.size(); i++) {
             Row row = written.get(i);
-            heads.follow(row);
-            List<Gaps.Gap> parts = row.value == null ? List.of() : split(row.key);
+            heads.onWrite(row);
+            List<TombstoneRanges.Range> parts = row.value == null ? List.of() : split(row.key);
             if (parts.isEmpty()) {
                 continue;
             }
-            Gaps.Gap upper = parts.get(parts.size() - 1);
+            TombstoneRanges.Range upper = parts.get(parts.size() - 1);
             if (testsBursts
                     && i + BURST_ROWS <= written.size()
                     && upper.keys().contains(written.get(i + BURST_ROWS - 1).key)) {
-                // If many deleted rows lie between the puts, further tests would only add to those of the parts.
+                // If the test keeps the range, many tombstones lie between the puts. Testing further bursts of this
+                // write would then only repeat the tests of the parts.
                 testsBursts = dropIfShort(upper);
                 untested.addAll(parts);
             } else if (++splits % (UNTESTED_MAX / 2) == 0) {
-                // Rising keys would split the same end of a gap for ever.
-                for (Gaps.Gap part : parts) {
+                // Test some parts at once. With rising keys, each put splits the upper part again before that part has
+                // reached the head of the queue, so it would never be tested.
+                for (TombstoneRanges.Range part : parts) {
                     dropIfShort(part);
                 }
             } else {
@@ -211,50 +238,53 @@ final class FamilyReader {
         }
     }
 
-    private synchronized List<Gaps.Gap> split(byte[] key) {
+    private synchronized List<TombstoneRanges.Range> split(byte[] key) {
         for (Candidate candidate : candidates) {
             if (candidate.keys.contains(key)) {
                 candidate.keys = candidate.keys.before(KeyRange.only(key));
             }
         }
-        List<Gaps.Gap> parts = gaps.split(key);
-        gaps.trim(GAP_BYTES_MAX);
+        List<TombstoneRanges.Range> parts = tombstoneRanges.split(key);
+        tombstoneRanges.trim(RANGES_BYTES_MAX);
         return parts;
     }
 
-    /** Returns whether it has removed the gap, or its start. */
-    private boolean dropIfShort(Gaps.Gap gap) throws RocksDBException {
+    /**
+     * Forgets a range, or its start, if it has so few tombstones that stepping over them is cheaper than skipping them.
+     * Returns whether it has removed anything.
+     */
+    private boolean dropIfShort(TombstoneRanges.Range tombstones) throws RocksDBException {
         synchronized (this) {
-            if (!gaps.has(gap)) {
+            if (!tombstoneRanges.has(tombstones)) {
                 return false;
             }
         }
-        Portion portion = Portion.read(db, family, latest, gap.keys(), 1, true);
-        if (!portion.rows().isEmpty()) {
+        ScanBatch batch = ScanBatch.read(db, family, latest, tombstones.keys(), 1, true);
+        if (!batch.rows().isEmpty()) {
             // These are later puts of the same write. Many deleted rows may lie behind them.
-            portion = Portion.read(db, family, latest, gap.keys(), Integer.MAX_VALUE, true);
-        } else if (portion.end() == Portion.End.STUCK) {
+            batch = ScanBatch.read(db, family, latest, tombstones.keys(), Integer.MAX_VALUE, true);
+        } else if (batch.end() == ScanBatch.End.AT_SKIP_LIMIT) {
             return false;
         }
         synchronized (this) {
-            gaps.remove(gap);
-            if (portion.end() != Portion.End.OF_RANGE) {
-                gaps.add(portion.rest(gap.keys()), gap.since(), snapshots);
+            tombstoneRanges.remove(tombstones);
+            if (batch.end() != ScanBatch.End.OF_RANGE) {
+                tombstoneRanges.add(batch.rest(tombstones.keys()), tombstones.since(), snapshots);
             }
         }
         return true;
     }
 
-    /** Returns the gaps for {@link #restoreGaps}; no bytes if there are none. */
-    synchronized byte[] encodeGaps() {
+    /** Returns the tombstone ranges for {@link #restoreTombstoneRanges}; no bytes if there are none. */
+    synchronized byte[] encodeTombstoneRanges() {
         var out = new Fields();
-        gaps.all().forEach(gap -> gap.keys().writeTo(out));
+        tombstoneRanges.all().forEach(tombstones -> tombstones.keys().writeTo(out));
         return out.toArray();
     }
 
-    void restoreGaps(byte[] encoded) {
+    void restoreTombstoneRanges(byte[] encoded) {
         for (ByteBuffer in = ByteBuffer.wrap(encoded); in.hasRemaining(); ) {
-            addGap(KeyRange.read(in));
+            addTombstoneRange(KeyRange.read(in));
         }
     }
 }

@@ -92,7 +92,7 @@ final class NativeSettings implements AutoCloseable {
         return limitsOwnMemtables ? Optional.empty() : Optional.of(memory.memtables());
     }
 
-    /** Does the same for the open files. */
+    /** Returns what limits the open files, unless the application has set a limit in {@link #database}. */
     Optional<SharedFiles> sharedFiles() {
         return limitsOwnFiles ? Optional.empty() : Optional.of(files);
     }

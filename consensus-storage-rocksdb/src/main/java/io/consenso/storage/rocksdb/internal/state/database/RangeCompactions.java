@@ -26,7 +26,10 @@ import org.slf4j.Logger;
 final class RangeCompactions {
     private static final Logger LOG = ForeignText.logger(Logging.STATE_NAME);
 
-    /** A compaction also rewrites the files at both ends of the range. So it pays only for this much, or half a table. */
+    /**
+     * A compaction also rewrites the files at both ends of the range. So it pays only if the range takes this many
+     * bytes, or half of its table.
+     */
     private static final long LARGE_BYTES = 64 << 20;
 
     private static final long SMALL_BYTES = 1 << 20;
@@ -90,7 +93,7 @@ final class RangeCompactions {
                     compact(job, own);
                 }
             } finally {
-                leave();
+                onThreadExit();
             }
         }
     }
@@ -108,7 +111,7 @@ final class RangeCompactions {
     }
 
     /** Lets the next job start another thread. */
-    private synchronized void leave() {
+    private synchronized void onThreadExit() {
         if (Thread.currentThread().equals(thread)) {
             options = null;
             thread = null;
@@ -130,7 +133,7 @@ final class RangeCompactions {
                 break;
             }
         }
-        leave();
+        onThreadExit();
         return null;
     }
 

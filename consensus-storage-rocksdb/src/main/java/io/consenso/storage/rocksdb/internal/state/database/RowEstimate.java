@@ -25,7 +25,7 @@ final class RowEstimate {
         return fileBytes > COUNTED_BYTES_MAX ? sampled(db, family, fileBytes) : counted(db, family);
     }
 
-    /** A deletion is an entry, and hides another one. */
+    /** Subtracts each tombstone twice: RocksDB counts it as an entry, and it hides another entry. */
     private static long counted(RocksDB db, ColumnFamilyHandle family) throws RocksDBException {
         long rows = 0;
         for (TableProperties file : db.getPropertiesOfAllTables(family).values()) {

@@ -44,7 +44,7 @@ final class SharedDatabase implements MetricSource {
     private final Supplier<List<ColumnFamilyHandle>> families;
     private final MemtableLimit.@Nullable Account account;
     private final @Nullable SharedFiles files;
-    private final Runnable fileLimitChanged = this::followFileLimit;
+    private final Runnable fileLimitChanged = this::applyFileLimit;
 
     /** Its write lock closes native objects. */
     private final ReentrantReadWriteLock lifecycle = new ReentrantReadWriteLock();
@@ -150,12 +150,12 @@ final class SharedDatabase implements MetricSource {
             LOG.debug("cannot count the files in {}; the last count stays", directory, e);
         }
         files.report(fileLimitChanged, fileCount);
-        followFileLimit();
+        applyFileLimit();
     }
 
-    private void followFileLimit() {
+    private void applyFileLimit() {
         SharedFiles shared = files;
-        // A change writes a file, so a database that reaches neither limit keeps its own.
+        // Changing the option writes a file. Skip that if the database reaches neither the old limit nor the new one.
         if (shared != null
                 && shared.limit() != fileLimit
                 && fileCount > Math.min(shared.limit(), fileLimit) - SharedFiles.OTHER_FILES) {
@@ -213,7 +213,7 @@ final class SharedDatabase implements MetricSource {
     }
 
     /** Ends all use by other threads. Call it before the database is closed. */
-    void leave() {
+    void detach() {
         exclusively(() -> hasLeft = true);
         if (account != null) {
             account.close();

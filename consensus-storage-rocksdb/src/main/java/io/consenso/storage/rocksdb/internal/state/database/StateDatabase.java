@@ -6,9 +6,9 @@ import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
-import io.consenso.storage.rocksdb.internal.state.rows.Gaps;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import io.consenso.storage.rocksdb.internal.state.rows.TombstoneRanges;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +49,10 @@ public final class StateDatabase {
     /** The column family that every database has. It keeps the version of the group, and where tables have moved. */
     public static final String OWN_FAMILY = "default";
 
-    /** The key of the last write before a capture. Its value is its own sequence number, followed by the gaps. */
+    /**
+     * The key of the last write before a capture. Its value is its own sequence number, followed by the tombstone
+     * ranges.
+     */
     private static final byte[] LAST_WRITE = {'n'};
 
     /** Fewer rows are deleted one by one, because many range tombstones slow down all reads. */
@@ -147,8 +150,10 @@ public final class StateDatabase {
     }
 
     /**
-     * Continues with the gaps of the capture that was opened. Call it before any write. Returns false if the capture has
-     * not noted its last write, or a build has written since that knows neither gaps nor indexes.
+     * Restores the tombstone ranges of the capture that was opened. Call it before any write.
+     *
+     * <p>Returns false if the capture has not recorded its last write, or if another write came after that. Such a
+     * write is from an older build, which maintains neither tombstone ranges nor indexes.
      */
     public boolean resume() {
         return call(() -> {
@@ -157,7 +162,7 @@ public final class StateDatabase {
             if (in == null || Fields.readNumber(in) < db.getLatestSequenceNumber()) {
                 return false;
             }
-            ranges.restoreGaps(families.handles(), in);
+            ranges.restoreTombstoneRanges(families.handles(), in);
             return true;
         });
     }
@@ -212,7 +217,7 @@ public final class StateDatabase {
             }
             FamilyReader reader = ranges.readerOf(handle);
             return snapshot == null
-                    ? reader.read(latest, Gaps.LATEST, range, rowsMax, target)
+                    ? reader.read(latest, TombstoneRanges.LATEST, range, rowsMax, target)
                     : reader.read(snapshot, Objects.requireNonNull(snapshots.get(snapshot)), range, rowsMax, target);
         });
     }
@@ -225,7 +230,7 @@ public final class StateDatabase {
         lifecycle.readLock().lock();
         try {
             ColumnFamilyHandle handle = isClosed ? null : families.find(null, family);
-            return handle == null ? List.of() : call(() -> Portion.readUncached(db, handle, from, bytes));
+            return handle == null ? List.of() : call(() -> ScanBatch.readUncached(db, handle, from, bytes));
         } finally {
             lifecycle.readLock().unlock();
         }
@@ -243,13 +248,13 @@ public final class StateDatabase {
             int id = handle.getID();
             for (int from = 0, until = 0; from < rows.size(); from = until) {
                 long bytes = 0;
-                while (until < rows.size() && bytes < Portion.BYTES) {
+                while (until < rows.size() && bytes < ScanBatch.BYTES) {
                     bytes += rows.get(until++).heapBytes();
                 }
                 try (WriteBatch batch = BatchEncoder.encode(id, rows.subList(from, until))) {
                     families.shared().write(writes, batch, bytes);
                 }
-                ranges.readerOf(handle).follow(rows.subList(from, until));
+                ranges.readerOf(handle).onWrite(rows.subList(from, until));
                 uncapturedBytes += bytes;
                 uncheckedBytes += bytes;
                 if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
@@ -336,14 +341,19 @@ public final class StateDatabase {
         uncapturedBytes = 0;
     }
 
-    /** Captures the files. With {@code mustResume}, {@link #resume} succeeds on them even if there are no gaps. */
+    /**
+     * Captures the files. With {@code mustResume}, {@link #resume} succeeds on them even if there are no tombstone
+     * ranges.
+     */
     public void capture(Path target, boolean mustResume) {
         call(() -> {
             checkBackground();
-            byte[] gaps = ranges.encodeGaps(families.handles());
-            if (mustResume || gaps.length > 0) {
+            byte[] tombstoneRanges = ranges.encodeTombstoneRanges(families.handles());
+            if (mustResume || tombstoneRanges.length > 0) {
                 Fields note = new Fields().number(db.getLatestSequenceNumber() + 1);
-                write(OWN_FAMILY, List.of(new Row(LAST_WRITE, note.raw(gaps).toArray())));
+                write(
+                        OWN_FAMILY,
+                        List.of(new Row(LAST_WRITE, note.raw(tombstoneRanges).toArray())));
             }
             flush();
             LiveFiles.capture(db, directory, target);
@@ -392,7 +402,7 @@ public final class StateDatabase {
             if (!isClosed) {
                 ranges.stop();
                 isClosed = true;
-                families.shared().leave();
+                families.shared().detach();
                 snapshots.keySet().forEach(this::release);
                 db.close();
                 options.close();

@@ -34,7 +34,7 @@ final class StoredRanges {
 
     // By the id of the family, which RocksDB never uses again.
     private final Map<Integer, FamilyReader> readers = new ConcurrentHashMap<>();
-    private final Map<Integer, Integer> tombstones = new HashMap<>();
+    private final Map<Integer, Integer> rangeDeletions = new HashMap<>();
 
     /** @param snapshots the sequence numbers of the open snapshots, at any time */
     StoredRanges(
@@ -63,7 +63,7 @@ final class StoredRanges {
             }
             deleteEachRow(family, range);
         }
-        readerOf(family).followDeletion(range);
+        readerOf(family).onRangeDeletion(range);
         if (compactions.isWorthwhile(family, range.lower, upper)) {
             var pin = new ReadOptions();
             families.pin(pin);
@@ -72,58 +72,64 @@ final class StoredRanges {
                 pin.close();
             });
         }
-        if (tombstones.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
+        if (rangeDeletions.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
             families.shared().beginFlush(List.of(family));
         }
     }
 
     /** RocksDB refuses range tombstones if the application has set a row cache. That would halt all replicas. */
     private void deleteEachRow(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
-        Portion portion = Portion.NONE;
+        ScanBatch scanned = ScanBatch.NONE;
         do {
-            portion = Portion.read(db, family, latest, portion.rest(range), Integer.MAX_VALUE, false);
-            List<Row> deletions = portion.rows().stream()
+            scanned = ScanBatch.read(db, family, latest, scanned.rest(range), Integer.MAX_VALUE, false);
+            List<Row> deletions = scanned.rows().stream()
                     .map(row -> new Row(row.getKey(), null))
                     .toList();
             try (WriteBatch batch = BatchEncoder.encode(family.getID(), deletions)) {
                 long bytes = deletions.stream().mapToLong(Row::heapBytes).sum();
                 families.shared().write(writes, batch, bytes);
             }
-        } while (portion.end() == Portion.End.OF_PORTION && !portion.rest(range).isEmpty());
+        } while (scanned.end() == ScanBatch.End.OF_BATCH && !scanned.rest(range).isEmpty());
     }
 
-    /** Returns a key above all rows of a range without an end. Few tables have a row, or a deleted one, where it reads. */
+    /**
+     * Returns a key above all rows of an unbounded range, because a range tombstone needs an upper bound. It searches
+     * only the keys from sixteen bytes 0xFF on. That is cheap, because few tables have rows or tombstones there.
+     */
     private byte[] endOf(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
         byte[] high = new byte[2 * Long.BYTES];
         Arrays.fill(high, (byte) 0xFF);
         KeyRange top = range.from(high).descending();
         List<Map.Entry<byte[], byte[]>> last =
-                Portion.read(db, family, latest, top, 1, false).rows();
+                ScanBatch.read(db, family, latest, top, 1, false).rows();
         return KeyRange.successor(last.isEmpty() ? top.lower : last.get(0).getKey());
     }
 
-    /** Returns the gaps of these families for {@link #restoreGaps}; no bytes if there are none. Forgets all others. */
-    byte[] encodeGaps(List<ColumnFamilyHandle> current) {
+    /**
+     * Returns the tombstone ranges of these families for {@link #restoreTombstoneRanges}; no bytes if there are none.
+     * Forgets all others.
+     */
+    byte[] encodeTombstoneRanges(List<ColumnFamilyHandle> current) {
         List<Integer> ids = current.stream().map(ColumnFamilyHandle::getID).toList();
         readers.keySet().retainAll(ids);
-        tombstones.keySet().retainAll(ids);
+        rangeDeletions.keySet().retainAll(ids);
         var out = new Fields();
         for (ColumnFamilyHandle family : current) {
-            byte[] gaps = readerOf(family).encodeGaps();
-            if (gaps.length > 0) {
-                out.number(family.getID()).bytes(gaps);
+            byte[] encoded = readerOf(family).encodeTombstoneRanges();
+            if (encoded.length > 0) {
+                out.number(family.getID()).bytes(encoded);
             }
         }
         return out.toArray();
     }
 
-    void restoreGaps(List<ColumnFamilyHandle> current, ByteBuffer in) {
+    void restoreTombstoneRanges(List<ColumnFamilyHandle> current, ByteBuffer in) {
         while (in.hasRemaining()) {
             int id = Fields.readInt(in);
-            byte[] gaps = Fields.readBytes(in);
+            byte[] encoded = Fields.readBytes(in);
             current.stream()
                     .filter(family -> family.getID() == id)
-                    .forEach(family -> readerOf(family).restoreGaps(gaps));
+                    .forEach(family -> readerOf(family).restoreTombstoneRanges(encoded));
         }
     }
 

@@ -38,9 +38,9 @@ class DirectoryRecordProperties {
     void marks(@ForAll Random random) throws Exception {
         byte[] slot = ByteBuffer.allocate(16).putLong(STORAGE_ID).putLong(5).array();
         checkBytes(random, List.of(Damage.withChecksum(slot)), IOException.class, bytes -> {
-            Files.write(Mark.path(directory), bytes);
-            assertThat(Mark.readAny(directory)).isIn(-1L, 5L);
-            assertThat(Mark.read(directory, STORAGE_ID)).isEqualTo(5);
+            Files.write(HighWaterMark.path(directory), bytes);
+            assertThat(HighWaterMark.readAny(directory)).isIn(-1L, 5L);
+            assertThat(HighWaterMark.read(directory, STORAGE_ID)).isEqualTo(5);
         });
     }
 

@@ -22,7 +22,7 @@ class DatabaseRecordProperties {
     void recordsInTheDatabase(@ForAll Random random) throws Exception {
         checkBytes(
                 random, List.of(Arrays.copyOf(new byte[] {0, 0, 0, 0, 0, 0, 0, 1}, 20)), IOException.class, bytes -> {
-                    EntryRecord.decode("g", 1, 1, Sealed.seal(Keys.of(1, 1), bytes));
+                    EntryRecord.decode("g", 1, 1, ChecksummedRecord.seal(Keys.of(1, 1), bytes));
                 });
         byte[] key = Keys.of(1, 0);
         byte[] group = new GroupRecord(new LogPosition(1, 1), 2, 1, VALUE).encode(key);
@@ -31,12 +31,12 @@ class DatabaseRecordProperties {
                 random,
                 List.of(unsealed(group)),
                 IOException.class,
-                bytes -> GroupRecord.decode("g", key, Sealed.seal(key, bytes)));
+                bytes -> GroupRecord.decode("g", key, ChecksummedRecord.seal(key, bytes)));
         checkBytes(
                 random,
                 List.of(unsealed(new StorageRecord(STORAGE_ID, 1, 2).encode())),
                 IOException.class,
-                bytes -> StorageRecord.decode(Sealed.seal(StorageRecord.key(), bytes)));
+                bytes -> StorageRecord.decode(ChecksummedRecord.seal(StorageRecord.key(), bytes)));
     }
 
     private static byte[] unsealed(byte[] record) {

@@ -72,8 +72,8 @@ final class LargeJournalTest {
             Writes.append(storage, 1, 1001);
         }
         List<Segment> segments = SegmentPool.list(directory.resolve("log/journal"));
-        assertThat(JournalScan.of(new SegmentReader(0), segments, storageId, 1).stretches())
+        assertThat(JournalScan.of(new SegmentReader(0), segments, storageId, 1).extents())
                 .singleElement()
-                .matches(stretch -> stretch.last().sequence() > 100);
+                .matches(extent -> extent.last().sequence() > 100);
     }
 }

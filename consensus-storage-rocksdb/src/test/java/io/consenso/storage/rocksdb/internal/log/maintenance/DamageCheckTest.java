@@ -17,8 +17,8 @@ final class DamageCheckTest {
 
     @Test
     void continuesIfThereIsNoMemoryEvenForTheWarning() throws InterruptedException {
-        DamageCheck.Parts parts = new DamageCheck.Parts(1, null, null, null, new WithoutMemory());
-        try (DamageCheck check = new DamageCheck(Path.of("storage"), parts, Duration.ZERO, "consenso-check-a")) {
+        try (DamageCheck check = new DamageCheck(
+                Path.of("storage"), 1, null, null, null, new WithoutMemory(), Duration.ZERO, "consenso-check-a")) {
             check.start();
             assertThat(attempts.await(30, TimeUnit.SECONDS)).isTrue();
         }

@@ -13,8 +13,8 @@ import io.consenso.storage.rocksdb.DiskImage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.Writes;
+import io.consenso.storage.rocksdb.internal.log.directory.HighWaterMark;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
-import io.consenso.storage.rocksdb.internal.log.directory.Mark;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalScan;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
@@ -62,7 +62,7 @@ final class CopiedDirectoryTest {
     }
 
     private boolean isStamped() throws IOException {
-        try (Mark mark = Mark.open(directory, storageId)) {
+        try (HighWaterMark mark = HighWaterMark.open(directory, storageId)) {
             return mark.isStamped();
         }
     }
@@ -75,7 +75,7 @@ final class CopiedDirectoryTest {
 
     private boolean fill(Segment segment, long freeBytes) throws IOException {
         JournalScan scan = JournalScan.of(new SegmentReader(0), List.of(segment), storageId, 1);
-        return new SegmentFilling(segment, scan.stretches(), () -> freeBytes).run();
+        return new SegmentPreallocator(segment, scan.extents(), () -> freeBytes).run();
     }
 
     @Test
@@ -100,9 +100,9 @@ final class CopiedDirectoryTest {
     void fillingLeavesTheLastFreeBytes() throws IOException {
         copySparsely();
         Segment segment = new CrashImage(directory).lastRecord().segment();
-        assertThat(fill(segment, SegmentFilling.FREE_BYTES_MIN - 1)).isFalse();
+        assertThat(fill(segment, SegmentPreallocator.FREE_BYTES_MIN - 1)).isFalse();
         assertThat(hasHoles(segment)).isTrue();
-        assertThat(fill(segment, SegmentFilling.FREE_BYTES_MIN)).isTrue();
+        assertThat(fill(segment, SegmentPreallocator.FREE_BYTES_MIN)).isTrue();
         assertThat(hasHoles(segment)).isFalse();
     }
 
@@ -143,7 +143,7 @@ final class CopiedDirectoryTest {
         identity.withIncarnation(0).write(directory);
         assertThatThrownBy(this::open).hasMessageContaining("STORAGE is an older copy");
         // After a power failure, the mark may be that of the first start.
-        Mark.create(directory, storageId);
+        HighWaterMark.create(directory, storageId);
         assertThatThrownBy(this::open).hasMessageContaining("STORAGE is an older copy");
         identity.write(directory);
         try (RocksStorage storage = open()) {

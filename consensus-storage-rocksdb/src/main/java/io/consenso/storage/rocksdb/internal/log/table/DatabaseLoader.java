@@ -4,12 +4,12 @@ package io.consenso.storage.rocksdb.internal.log.table;
 
 import io.consenso.spi.Entry;
 import io.consenso.storage.rocksdb.internal.file.DamagedRecordException;
+import io.consenso.storage.rocksdb.internal.log.format.ChecksummedRecord;
 import io.consenso.storage.rocksdb.internal.log.format.DamagedEntries;
 import io.consenso.storage.rocksdb.internal.log.format.EntryRecord;
 import io.consenso.storage.rocksdb.internal.log.format.GroupNames;
 import io.consenso.storage.rocksdb.internal.log.format.GroupRecord;
 import io.consenso.storage.rocksdb.internal.log.format.Keys;
-import io.consenso.storage.rocksdb.internal.log.format.Sealed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,13 +18,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Loads the groups in RocksDB into the table when a storage is opened, and checks every record. */
-final class DatabaseReading {
-    private final Database database;
+final class DatabaseLoader {
+    private final LogDatabase database;
     private final LogTable table;
     private final ByteBuffer entryKey = ByteBuffer.allocateDirect(Keys.LENGTH);
     private ByteBuffer value = ByteBuffer.allocateDirect(256 << 10);
 
-    DatabaseReading(Database database, LogTable table) {
+    DatabaseLoader(LogDatabase database, LogTable table) {
         this.database = database;
         this.table = table;
     }
@@ -35,7 +35,8 @@ final class DatabaseReading {
             boolean present = cursor.seek(Keys.of(Keys.STORAGE, 1));
             while (present && Keys.group(cursor.key()) == Keys.STORAGE) {
                 byte[] key = cursor.key();
-                ByteBuffer stored = Sealed.unseal(key, cursor.value(), "the name of group " + Keys.index(key));
+                ByteBuffer stored =
+                        ChecksummedRecord.unseal(key, cursor.value(), "the name of group " + Keys.index(key));
                 byte[] name = new byte[stored.remaining()];
                 stored.get(name);
                 int number = (int) Keys.index(key);

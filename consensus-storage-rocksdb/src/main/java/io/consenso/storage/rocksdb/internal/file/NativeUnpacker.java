@@ -17,10 +17,10 @@ import org.slf4j.Logger;
  * Unpacks and loads the native library of RocksDB in the first directory that allows both. A temporary directory may be
  * read-only or mounted with {@code noexec}, so the directory of the data is the last choice. Deletes the file at once.
  */
-public final class NativeUnpacking {
+public final class NativeUnpacker {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
 
-    private NativeUnpacking() {}
+    private NativeUnpacker() {}
 
     /** Loads a library from a directory. */
     interface Loader {
@@ -31,7 +31,7 @@ public final class NativeUnpacking {
     public static synchronized void tryLoad(List<Path> lastChoices) {
         // In this directory, the file has a fixed name, and the next process replaces it.
         if (System.getenv("ROCKSDB_SHAREDLIB_DIR") == null && RocksDB.rocksdbVersion() == null) {
-            List<Path> places = new ArrayList<>(TemporaryPlaces.candidates());
+            List<Path> places = new ArrayList<>(TemporaryDirectories.candidates());
             places.addAll(lastChoices);
             loadInFirst(places, directory -> NativeLibraryLoader.getInstance().loadLibrary(directory.toString()));
         }

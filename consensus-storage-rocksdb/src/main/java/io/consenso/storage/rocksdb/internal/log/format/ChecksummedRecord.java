@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
  * Adds a checksum to the start of a small record. The checksum also covers the key, so a record under the wrong key is
  * recognised as damaged.
  */
-public final class Sealed {
-    private Sealed() {}
+public final class ChecksummedRecord {
+    private ChecksummedRecord() {}
 
     public static byte[] seal(byte[] key, byte[] content) {
         return ByteBuffer.allocate(Integer.BYTES + content.length)

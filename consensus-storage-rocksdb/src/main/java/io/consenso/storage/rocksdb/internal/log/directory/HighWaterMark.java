@@ -25,12 +25,13 @@ import java.util.zip.CRC32C;
  * never reports a false one. Two slots in separate sectors are written in turn, so a torn write leaves the other slot
  * intact.
  *
- * <p>The file also has a stamp: the inode and the time of the last change of the identity file. Every copy has others. So
- * a matching stamp shows that these are the files that the last start has synced, see {@code FoundFiles}.
+ * <p>The file also has a stamp: the inode and the time of the last change of the identity file. Copying the directory
+ * changes both. So a matching stamp shows that these are the files that the last start has synced, see {@code
+ * StartupSync}.
  *
  * <p>Thread-safe.
  */
-public final class Mark implements Closeable {
+public final class HighWaterMark implements Closeable {
     private static final int SLOT_BYTES = 20;
     private static final int SLOT_DISTANCE = 512;
     private static final int BYTES = 2 * SLOT_DISTANCE;
@@ -44,7 +45,7 @@ public final class Mark implements Closeable {
     private int next;
     private boolean isStampAllowed;
 
-    private Mark(Path directory, MappedFile file, long storageId, long sequence, int next) {
+    private HighWaterMark(Path directory, MappedFile file, long storageId, long sequence, int next) {
         this.directory = directory;
         this.file = file;
         this.storageId = storageId;
@@ -66,11 +67,11 @@ public final class Mark implements Closeable {
     }
 
     /** Opens the mark for writing. Extends the file with zeros if it is too short but has a valid slot. */
-    public static Mark open(Path directory, long storageId) throws IOException {
+    public static HighWaterMark open(Path directory, long storageId) throws IOException {
         byte[] content = content(directory);
         long sequence = sequence(directory, content, storageId);
         int next = slotValue(content, 0, storageId) == sequence ? 1 : 0;
-        return new Mark(directory, MappedFile.open(path(directory), BYTES), storageId, sequence, next);
+        return new HighWaterMark(directory, MappedFile.open(path(directory), BYTES), storageId, sequence, next);
     }
 
     /** Returns the {@link #sequence()} of a directory. Writes nothing. */

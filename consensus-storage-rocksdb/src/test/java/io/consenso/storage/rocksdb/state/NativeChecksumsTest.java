@@ -6,7 +6,7 @@ import static io.consenso.storage.rocksdb.state.ScriptedMachine.A;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.storage.rocksdb.internal.state.database.OwnChecksums;
+import io.consenso.storage.rocksdb.internal.state.database.NativeChecksums;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.PlainTableConfig;
 
-class OwnChecksumsTest {
+class NativeChecksumsTest {
     @TempDir
     Path directory;
 
@@ -48,7 +48,7 @@ class OwnChecksumsTest {
     }
 
     private static boolean match(Path file) throws IOException {
-        return OwnChecksums.match(file.getFileName().toString(), file);
+        return NativeChecksums.match(file.getFileName().toString(), file);
     }
 
     @Test

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
-import io.consenso.storage.rocksdb.internal.state.rows.Gaps;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import io.consenso.storage.rocksdb.internal.state.rows.TombstoneRanges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,20 +14,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first rows of the queues in a column family, in the heap. A new iterator searches each file of level 0, so its cost
- * would still depend on the writes before. A <em>window</em> is a range of which this class has all rows. Not thread-safe.
+ * Caches the first rows of the queues in a column family. A new iterator searches each file of level 0, so even a read
+ * that skips all tombstones gets slower with the number of recent writes. Not thread-safe.
+ *
+ * <p>A <em>window</em> is a range of keys whose rows are all in this cache. The windows use {@link TombstoneRanges}
+ * only as a set of ranges.
  */
-final class QueueHeads {
+final class QueueHeadCache {
     private static final long BYTES_MAX = 1 << 20;
 
     private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-    private Gaps windows = new Gaps();
+    private TombstoneRanges windows = new TombstoneRanges();
     private long rowBytes;
 
     /** Returns the first rows of a range that its window still has, or null if the range begins in no window. */
     @Nullable
     List<Map.Entry<byte[], byte[]>> read(KeyRange range, int rowsMax) {
-        KeyRange window = windows.next(range, Gaps.LATEST);
+        KeyRange window = windows.next(range, TombstoneRanges.LATEST);
         if (window == null || !range.before(window).isEmpty()) {
             return null;
         }
@@ -42,8 +45,11 @@ final class QueueHeads {
         return found;
     }
 
-    /** Keeps the first rows of a range. The window ends with the last of them, so that reads go on extending the gaps. */
-    void add(KeyRange range, Portion first) {
+    /**
+     * Keeps the first rows of a range. The window ends with the last of them, so that reads go on extending the
+     * tombstone ranges.
+     */
+    void add(KeyRange range, ScanBatch first) {
         if (first.rows().isEmpty()) {
             return;
         }
@@ -58,9 +64,9 @@ final class QueueHeads {
         }
     }
 
-    /** Follows a write. A put ends its window. */
-    void follow(Row written) {
-        Gaps.Gap window = windows.find(written.key);
+    /** Updates the cache after a write. A deletion removes its row, and a put evicts the whole window of its key. */
+    void onWrite(Row written) {
+        TombstoneRanges.Range window = windows.find(written.key);
         if (window == null) {
             return;
         } else if (written.value == null) {
@@ -77,7 +83,7 @@ final class QueueHeads {
     }
 
     void clear() {
-        windows = new Gaps();
+        windows = new TombstoneRanges();
         rows.clear();
         rowBytes = 0;
     }

@@ -50,7 +50,7 @@ import org.rocksdb.WriteOptions;
  * <p>Tables have a Bloom filter, so that a damaged block does not hide the keys of other tables.
  */
 @SuppressWarnings("try") // javac warns about a resource that its try block does not use
-public final class Database implements AutoCloseable {
+public final class LogDatabase implements AutoCloseable {
     private static final long MIB = 1L << 20;
 
     /** Most entries are deleted soon. The later tables are compacted, the fewer entries are copied. */
@@ -101,7 +101,8 @@ public final class Database implements AutoCloseable {
         FAILED
     }
 
-    private Database(Deque<AutoCloseable> natives, Path directory, Options options, Mode mode) throws RocksDBException {
+    private LogDatabase(Deque<AutoCloseable> natives, Path directory, Options options, Mode mode)
+            throws RocksDBException {
         this.natives = natives;
         this.directory = directory;
         this.options = options;
@@ -119,7 +120,7 @@ public final class Database implements AutoCloseable {
      *
      * @param create true if the database must not exist yet, false if it must exist
      */
-    public static Database open(Path directory, RocksOptions options, boolean create)
+    public static LogDatabase open(Path directory, RocksOptions options, boolean create)
             throws RocksDBException, IOException {
         try {
             return open(directory, options, create, Mode.WRITING);
@@ -134,17 +135,17 @@ public final class Database implements AutoCloseable {
     }
 
     /** Opens an existing database. Creates and changes no file, unless {@link #write} is called. */
-    public static Database openReadOnly(Path directory, RocksOptions options) throws RocksDBException {
+    public static LogDatabase openReadOnly(Path directory, RocksOptions options) throws RocksDBException {
         return open(directory, options, false, Mode.READ_ONLY);
     }
 
-    private static Database open(Path directory, RocksOptions options, boolean create, Mode mode)
+    private static LogDatabase open(Path directory, RocksOptions options, boolean create, Mode mode)
             throws RocksDBException {
         Deque<AutoCloseable> natives = new ArrayDeque<>();
         try {
             LRUCache cache = keep(natives, new LRUCache(options.cacheBytes()));
             Options all = keep(natives, new Options(dbOptions(natives), tables(natives, cache)));
-            return new Database(
+            return new LogDatabase(
                     natives, directory, all.setCreateIfMissing(create).setErrorIfExists(create), mode);
         } catch (Throwable t) {
             closeAll(natives);
@@ -327,7 +328,7 @@ public final class Database implements AutoCloseable {
     }
 
     /** Deletes the files that RocksDB writes only for people: its options and its old log. This frees a few blocks. */
-    public void deleteNotes() throws IOException {
+    public void deleteDiagnosticFiles() throws IOException {
         try (DirectoryStream<Path> notes = Files.newDirectoryStream(directory, "{OPTIONS-*,LOG.old.*}")) {
             for (Path note : notes) {
                 Files.deleteIfExists(note);

@@ -11,14 +11,14 @@ import io.consenso.spi.Log;
 import io.consenso.storage.rocksdb.SnapshotNames;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.MissingFiles;
+import io.consenso.storage.rocksdb.internal.log.directory.HighWaterMark;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
-import io.consenso.storage.rocksdb.internal.log.directory.Mark;
 import io.consenso.storage.rocksdb.internal.log.file.Resources;
+import io.consenso.storage.rocksdb.internal.log.format.ChecksummedRecord;
 import io.consenso.storage.rocksdb.internal.log.format.EntryRecord;
 import io.consenso.storage.rocksdb.internal.log.format.GroupNames;
 import io.consenso.storage.rocksdb.internal.log.format.GroupRecord;
 import io.consenso.storage.rocksdb.internal.log.format.Keys;
-import io.consenso.storage.rocksdb.internal.log.format.Sealed;
 import io.consenso.storage.rocksdb.internal.log.format.StorageRecord;
 import io.consenso.storage.rocksdb.internal.log.journal.GroupChange;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalRecord;
@@ -32,7 +32,7 @@ import io.consenso.storage.rocksdb.internal.log.journal.SegmentReader;
 import io.consenso.storage.rocksdb.internal.log.snapshot.SnapshotFile;
 import io.consenso.storage.rocksdb.internal.log.snapshot.SnapshotOwner;
 import io.consenso.storage.rocksdb.internal.log.table.Cursor;
-import io.consenso.storage.rocksdb.internal.log.table.Database;
+import io.consenso.storage.rocksdb.internal.log.table.LogDatabase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -49,7 +49,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the {@code Remains} of a directory from RocksDB, the journal and the snapshots. Skips what is damaged. */
-public final class RemainsReading {
+public final class RemainsReader {
     private final Path directory;
     private final Map<Integer, Found> groups = new TreeMap<>();
     private final SegmentReader reader = new SegmentReader(256 << 10);
@@ -79,7 +79,7 @@ public final class RemainsReading {
         void run() throws IOException;
     }
 
-    public RemainsReading(Path directory) {
+    public RemainsReader(Path directory) {
         this.directory = directory;
     }
 
@@ -99,7 +99,7 @@ public final class RemainsReading {
     public <G> Result<G> run(Resources resources, GroupFactory<G> factory) throws IOException {
         tolerate(() -> identity = Identity.read(directory).orElse(null));
         storageId = identity != null ? identity.storageId() : storageIdInMark();
-        tolerate(() -> readDatabase(resources.add(StorageOpening.readDatabase(directory))));
+        tolerate(() -> readDatabase(resources.add(StorageOpener.readDatabase(directory))));
         // A group gets its name in one record and its data in later ones. So one lost record cannot hide both.
         boolean isComplete = tolerate(this::readJournal) && hasBeginning && recordsLost <= 1;
         readSnapshots();
@@ -147,7 +147,7 @@ public final class RemainsReading {
         }
     }
 
-    private void readDatabase(Database database) throws IOException {
+    private void readDatabase(LogDatabase database) throws IOException {
         byte[] value = database.get(StorageRecord.key());
         StorageRecord stored = value == null ? null : StorageRecord.decode(value);
         if (stored == null || stored.storageId() != storageId) {
@@ -157,7 +157,7 @@ public final class RemainsReading {
             for (boolean has = cursor.seek(Keys.of(Keys.STORAGE, 1));
                     has && Keys.group(cursor.key()) == Keys.STORAGE;
                     has = cursor.next()) {
-                Bytes name = Bytes.of(Sealed.unseal(cursor.key(), cursor.value(), "a name"));
+                Bytes name = Bytes.of(ChecksummedRecord.unseal(cursor.key(), cursor.value(), "a name"));
                 group((int) Keys.index(cursor.key())).name = name.toArray();
             }
         }
@@ -171,7 +171,7 @@ public final class RemainsReading {
         }
     }
 
-    private void readLog(Database database, int number) throws IOException {
+    private void readLog(LogDatabase database, int number) throws IOException {
         Found found = group(number);
         try (Cursor cursor = database.scan()) {
             for (boolean has = cursor.seek(Keys.of(number, 0));
@@ -190,7 +190,7 @@ public final class RemainsReading {
     }
 
     /** A cursor ends at a damaged block. The members may have changed after it. */
-    private void readKeyByKey(Database database, int number) throws IOException {
+    private void readKeyByKey(LogDatabase database, int number) throws IOException {
         byte[] key = Keys.of(number, 0);
         byte[] value = database.get(key);
         if (value == null) {
@@ -224,9 +224,9 @@ public final class RemainsReading {
         List<Segment> segments = MissingFiles.isMissing(journal) ? List.of() : SegmentPool.list(journal);
         JournalScan scan = JournalScan.of(reader, segments, storageId, from);
         long started = identity == null ? Long.MAX_VALUE : identity.incarnation();
-        long acknowledged = Math.max(reached, Mark.readAny(directory));
-        JournalSalvage.run(reader, scan, RecordChain.of(scan.stretches(), from, started), acknowledged, started);
-        RecordChain chain = RecordChain.of(scan.stretches(), from, started);
+        long acknowledged = Math.max(reached, HighWaterMark.readAny(directory));
+        JournalSalvage.run(reader, scan, RecordChain.of(scan.extents(), from, started), acknowledged, started);
+        RecordChain chain = RecordChain.of(scan.extents(), from, started);
         recordsLost = Math.max(0, acknowledged - chain.last())
                 + chain.gaps().stream()
                         .mapToLong(gap -> gap.last() - gap.first() + 1)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-final class MarkTest {
+final class HighWaterMarkTest {
     @TempDir
     Path directory;
 
@@ -49,12 +49,12 @@ final class MarkTest {
 
     @Test
     void throwsAfterCloseInsteadOfTouchingTheMemory() throws IOException {
-        Mark.create(directory, 7);
-        Mark mark = Mark.open(directory, 7);
+        HighWaterMark.create(directory, 7);
+        HighWaterMark mark = HighWaterMark.open(directory, 7);
         mark.put(5);
         mark.close();
         mark.close();
         assertThatThrownBy(() -> mark.put(6)).isInstanceOf(IllegalStateException.class);
-        assertThat(Mark.read(directory, 7)).isEqualTo(5);
+        assertThat(HighWaterMark.read(directory, 7)).isEqualTo(5);
     }
 }

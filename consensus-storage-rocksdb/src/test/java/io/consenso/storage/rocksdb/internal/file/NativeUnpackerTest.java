@@ -12,14 +12,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class NativeUnpackingTest {
+final class NativeUnpackerTest {
     @Test
     void usesTheFirstPlaceThatAllowsWritingAndExecutingAndLeavesNothing(@TempDir Path root) throws IOException {
         Path noExec = Files.createDirectory(root.resolve("noexec"));
         Path usable = Files.createDirectory(root.resolve("usable"));
         List<Path> tried = new ArrayList<>();
 
-        NativeUnpacking.loadInFirst(List.of(root.resolve("missing"), noExec, usable, root), directory -> {
+        NativeUnpacker.loadInFirst(List.of(root.resolve("missing"), noExec, usable, root), directory -> {
             tried.add(directory);
             Files.createFile(directory.resolve("library"));
             if (directory.startsWith(noExec)) {

@@ -6,7 +6,7 @@ import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.UnusableStorageException;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
-import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Stretch;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Extent;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,20 +21,20 @@ import java.util.function.LongSupplier;
  *
  * <p>A start spares the needed records and the last 4 MiB of the disk. A file that may still have holes is not reused.
  */
-final class SegmentFilling {
+final class SegmentPreallocator {
     /** Stays free for the other files that a start writes. */
     static final long FREE_BYTES_MIN = 4 << 20;
 
     private static final int PIECE_BYTES = 256 << 10;
 
     private final Segment segment;
-    private final List<Stretch> records;
+    private final List<Extent> records;
     private final LongSupplier freeBytes;
     private final byte[] piece = new byte[PIECE_BYTES];
     private final byte[] zeros = new byte[PIECE_BYTES];
 
     /** @param records the needed records in this segment */
-    SegmentFilling(Segment segment, List<Stretch> records, LongSupplier freeBytes) {
+    SegmentPreallocator(Segment segment, List<Extent> records, LongSupplier freeBytes) {
         this.segment = segment;
         this.records = records;
         this.freeBytes = freeBytes;
@@ -83,7 +83,7 @@ final class SegmentFilling {
 
     private boolean isInRecord(long at) {
         return records.stream()
-                .anyMatch(stretch ->
-                        stretch.first().at() <= at && at < stretch.last().end());
+                .anyMatch(extent ->
+                        extent.first().at() <= at && at < extent.last().end());
     }
 }

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
  * Does the slow first steps of a migration while the state opens, when no command waits: it runs a first part and
  * discards it, which loads all classes, and creates the column families. An empty family counts as a missing one.
  */
-final class Rehearsal {
+final class MigrationWarmUp {
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
     private static final int ROWS = 16;
 
-    private Rehearsal() {}
+    private MigrationWarmUp() {}
 
     static void run(StateDatabase database, IndexedBatch batch, int version, List<MigrationStep> steps) {
         MigratingState.Part part;

@@ -16,30 +16,30 @@ import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
 /** The first rows of a range, as one iterator of RocksDB finds them. */
-record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
-    /** The size after which a portion of reads or writes ends. */
+record ScanBatch(List<Map.Entry<byte[], byte[]>> rows, End end) {
+    /** The size after which a batch of reads or writes ends. */
     static final int BYTES = 256 << 10;
 
-    static final Portion NONE = new Portion(List.of(), End.OF_RANGE);
+    static final ScanBatch NONE = new ScanBatch(List.of(), End.OF_RANGE);
 
     private static final int CACHED_ROWS_MAX = 128;
 
-    /** How many deleted or overwritten rows in a row cost more than a jump over them. */
+    /** The skip limit: stepping over more consecutive deleted or overwritten rows costs more than a new seek. */
     private static final int SKIPS_MAX = 100;
 
     enum End {
         OF_RANGE,
 
         /** More rows may follow. */
-        OF_PORTION,
+        OF_BATCH,
 
-        /** Many deleted rows follow. */
-        STUCK
+        /** The iterator has given up in front of many deleted rows. More rows may follow them. */
+        AT_SKIP_LIMIT
     }
 
-    /** @param mayGetStuck whether to give up in front of many deleted rows */
-    static Portion read(
-            RocksDB db, ColumnFamilyHandle family, ReadOptions from, KeyRange range, int rowsMax, boolean mayGetStuck)
+    /** @param limitsSkips whether to give up in front of many deleted rows */
+    static ScanBatch read(
+            RocksDB db, ColumnFamilyHandle family, ReadOptions from, KeyRange range, int rowsMax, boolean limitsSkips)
             throws RocksDBException {
         try (var lower = new Slice(range.lower);
                 Slice upper = range.upper == null ? null : new Slice(range.upper);
@@ -47,7 +47,7 @@ record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
             // A long scan must not push everything else out of the cache.
             bounded.setTotalOrderSeek(true)
                     .setFillCache(rowsMax <= CACHED_ROWS_MAX)
-                    .setMaxSkippableInternalKeys(mayGetStuck ? SKIPS_MAX : 0)
+                    .setMaxSkippableInternalKeys(limitsSkips ? SKIPS_MAX : 0)
                     .setIterateLowerBound(lower);
             if (upper != null) {
                 bounded.setIterateUpperBound(upper);
@@ -58,7 +58,7 @@ record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
         }
     }
 
-    private static Portion read(RocksIterator iterator, boolean isDescending, int rowsMax) throws RocksDBException {
+    private static ScanBatch read(RocksIterator iterator, boolean isDescending, int rowsMax) throws RocksDBException {
         Runnable start = isDescending ? iterator::seekToLast : iterator::seekToFirst;
         Runnable step = isDescending ? iterator::prev : iterator::next;
         List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
@@ -68,7 +68,7 @@ record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
             bytes += Row.size(row.getKey(), row.getValue());
             rows.add(row);
             if (rows.size() == rowsMax || bytes >= BYTES) {
-                return new Portion(rows, End.OF_PORTION);
+                return new ScanBatch(rows, End.OF_BATCH);
             }
         }
         try {
@@ -79,9 +79,9 @@ record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
             if (status == null || status.getCode() != Status.Code.Incomplete) {
                 throw e;
             }
-            return new Portion(rows, End.STUCK);
+            return new ScanBatch(rows, End.AT_SKIP_LIMIT);
         }
-        return new Portion(rows, End.OF_RANGE);
+        return new ScanBatch(rows, End.OF_RANGE);
     }
 
     /** See {@link StateDatabase#readUncached}. */

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * <p>The reserve that a snapshot must leave on the disk is at least two files of the journal. If a snapshot does not
  * fit or cannot be written, its file is deleted.
  */
-final class SnapshotWriting implements Writing {
+final class SnapshotWriter implements Writing {
     private static final long CHECK_BYTES = 1 << 20;
 
     /** One sync of a large file would keep the disk busy for seconds, and writes to the log would wait for it. */
@@ -42,7 +42,7 @@ final class SnapshotWriting implements Writing {
     /** Another thread sets this when it closes the storage. */
     private volatile boolean done;
 
-    private SnapshotWriting(
+    private SnapshotWriter(
             SnapshotDirectory directory, Path path, RandomAccessFile file, SnapshotMeta meta, Optional<Stored> expected)
             throws IOException {
         this.directory = directory;
@@ -53,19 +53,19 @@ final class SnapshotWriting implements Writing {
         buffered = new BufferedOutputStream(new FileOutputStream(file.getFD()), 64 << 10);
     }
 
-    static SnapshotWriting create(SnapshotDirectory directory, Path path, SnapshotMeta meta) throws IOException {
+    static SnapshotWriter create(SnapshotDirectory directory, Path path, SnapshotMeta meta) throws IOException {
         return open(directory, path, meta, Optional.empty());
     }
 
-    static SnapshotWriting fetch(SnapshotDirectory directory, Path path, Stored expected) throws IOException {
+    static SnapshotWriter fetch(SnapshotDirectory directory, Path path, Stored expected) throws IOException {
         return open(directory, path, expected.meta(), Optional.of(expected));
     }
 
-    private static SnapshotWriting open(
+    private static SnapshotWriter open(
             SnapshotDirectory directory, Path path, SnapshotMeta meta, Optional<Stored> expected) throws IOException {
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
         try {
-            SnapshotWriting writing = new SnapshotWriting(directory, path, file, meta, expected);
+            SnapshotWriter writing = new SnapshotWriter(directory, path, file, meta, expected);
             if (expected.isEmpty() || !writing.resume()) {
                 file.setLength(0);
                 file.write(SnapshotFile.encodeHeader(directory.owner(), meta, expected));

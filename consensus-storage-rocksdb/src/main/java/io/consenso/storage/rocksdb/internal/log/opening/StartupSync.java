@@ -5,9 +5,9 @@ package io.consenso.storage.rocksdb.internal.log.opening;
 import io.consenso.ForeignText;
 import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.internal.file.Logging;
+import io.consenso.storage.rocksdb.internal.log.directory.HighWaterMark;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
-import io.consenso.storage.rocksdb.internal.log.directory.Mark;
-import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Stretch;
+import io.consenso.storage.rocksdb.internal.log.journal.JournalScan.Extent;
 import io.consenso.storage.rocksdb.internal.log.journal.RecoveredJournal;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import java.io.IOException;
@@ -27,18 +27,20 @@ import org.slf4j.Logger;
  * Makes the files durable that a start has found, before the storage acknowledges anything that depends on them.
  *
  * <p>A copy of a directory may be only in the page cache, and may have holes where the journal had reserved space. To
- * sync the snapshots of thousands of groups takes too long for every start, so the {@link Mark} remembers that it was done.
+ * sync the snapshots of thousands of groups takes too long for every start, so the {@link HighWaterMark} remembers that
+ * it was done.
  */
-final class FoundFiles {
+final class StartupSync {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
 
     /** The depth of {@code snapshots/<group>/state/files/<file>}, the deepest file that must be durable. */
     private static final int DEPTH = 4;
 
-    private FoundFiles() {}
+    private StartupSync() {}
 
     /** Call this after all checks and before the first write to the journal. A full disk is no error. */
-    static void sync(Path directory, List<Segment> segments, RecoveredJournal journal, Mark mark) throws IOException {
+    static void sync(Path directory, List<Segment> segments, RecoveredJournal journal, HighWaterMark mark)
+            throws IOException {
         if (mark.isStamped()) {
             // A write that failed or was cut short may be only in the cache.
             for (Segment segment : journal.segments()) {
@@ -51,7 +53,7 @@ final class FoundFiles {
             syncTree(part, DEPTH);
         }
         syncFile(Identity.path(directory));
-        syncFile(Mark.path(directory));
+        syncFile(HighWaterMark.path(directory));
         DurableFiles.syncDirectory(directory);
         syncAncestors(directory);
         if (fill(segments, journal, () -> freeBytes(segments.get(0).path()))) {
@@ -84,7 +86,10 @@ final class FoundFiles {
         }
     }
 
-    /** The copy may have created them. Ends at the first one that this user cannot have changed. */
+    /**
+     * Syncs the ancestors of the directory, because copying the storage may have created them. Stops at the first
+     * ancestor that this user cannot have changed.
+     */
     private static void syncAncestors(Path directory) throws IOException {
         for (Path parent = directory.getParent();
                 parent != null && Files.isWritable(parent) && Files.isReadable(parent);
@@ -113,10 +118,10 @@ final class FoundFiles {
         Set<Segment> ordered = new LinkedHashSet<>(newestFirst);
         ordered.addAll(segments);
         for (Segment segment : ordered) {
-            List<Stretch> records = journal.stretches().stream()
-                    .filter(stretch -> stretch.segment() == segment)
+            List<Extent> records = journal.extents().stream()
+                    .filter(extent -> extent.segment() == segment)
                     .toList();
-            segment.setAllocated(new SegmentFilling(segment, records, freeBytes).run());
+            segment.setAllocated(new SegmentPreallocator(segment, records, freeBytes).run());
         }
         return segments.stream().allMatch(Segment::isAllocated);
     }

@@ -20,7 +20,7 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
 /** Verifies the checksums that RocksDB has written into its table files and its manifest. Needs no open database. */
-public final class OwnChecksums {
+public final class NativeChecksums {
     /** A manifest consists of such blocks. No record crosses the end of one. */
     private static final int BLOCK_BYTES = 32 << 10;
 
@@ -32,7 +32,7 @@ public final class OwnChecksums {
     /** The last bytes of plain tables, in both formats, and of cuckoo tables. These have no checksums. */
     private static final Set<Long> UNCHECKED = Set.of(0x8242229663bf9564L, 0x4f3418eb7a8f13b8L, 0x926789d0c5f17873L);
 
-    private OwnChecksums() {}
+    private NativeChecksums() {}
 
     /** Returns false if the file is damaged. Files of other kinds count as intact. */
     public static boolean match(String name, Path file) throws IOException {

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Lists the directories for files that live for a moment. Any of them may be missing, read-only or too long. */
-final class TemporaryPlaces {
-    private TemporaryPlaces() {}
+final class TemporaryDirectories {
+    private TemporaryDirectories() {}
 
     /** Returns the candidates, the configured one first. */
     static List<Path> candidates() {

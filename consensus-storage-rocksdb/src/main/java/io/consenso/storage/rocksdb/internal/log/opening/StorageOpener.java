@@ -14,8 +14,8 @@ import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.MissingFiles;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
 import io.consenso.storage.rocksdb.internal.log.directory.DirectoryLock;
+import io.consenso.storage.rocksdb.internal.log.directory.HighWaterMark;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
-import io.consenso.storage.rocksdb.internal.log.directory.Mark;
 import io.consenso.storage.rocksdb.internal.log.file.Resources;
 import io.consenso.storage.rocksdb.internal.log.format.DamagedEntries;
 import io.consenso.storage.rocksdb.internal.log.format.StorageRecord;
@@ -24,8 +24,8 @@ import io.consenso.storage.rocksdb.internal.log.journal.RecoveredJournal;
 import io.consenso.storage.rocksdb.internal.log.journal.Segment;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentReader;
-import io.consenso.storage.rocksdb.internal.log.table.Database;
 import io.consenso.storage.rocksdb.internal.log.table.DatabaseRebuild;
+import io.consenso.storage.rocksdb.internal.log.table.LogDatabase;
 import io.consenso.storage.rocksdb.internal.log.table.LogTable;
 import io.consenso.storage.rocksdb.internal.log.table.Recovery;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
@@ -56,13 +56,13 @@ import org.rocksdb.WriteBatch;
  * match, all files and directories are synced, and the journal's blocks of zeros are written again, because they may be
  * holes.
  */
-public final class StorageOpening {
+public final class StorageOpener {
     private final Path directory;
     private final Path log;
     private final PeerId self;
     private final RocksOptions options;
 
-    public StorageOpening(Path directory, PeerId self, RocksOptions options) {
+    public StorageOpener(Path directory, PeerId self, RocksOptions options) {
         this.directory = directory;
         this.self = self;
         this.options = options;
@@ -72,8 +72,8 @@ public final class StorageOpening {
     /** What the directory contains, after all checks. */
     public record Opened(
             Identity identity,
-            Mark mark,
-            Database database,
+            HighWaterMark mark,
+            LogDatabase database,
             LogTable table,
             List<Segment> segments,
             RecoveredJournal journal) {
@@ -101,14 +101,14 @@ public final class StorageOpening {
             resources.add(DirectoryLock.acquire(directory));
             requireLinkTargets();
             Identity found = identify(target);
-            Mark mark = resources.add(Mark.open(directory, found.storageId()));
-            Database database = resources.add(openDatabase(found));
+            HighWaterMark mark = resources.add(HighWaterMark.open(directory, found.storageId()));
+            LogDatabase database = resources.add(openDatabase(found));
             LogTable table = new LogTable(database);
             List<Segment> segments = SegmentPool.list(journal());
             requireWritable(segments);
             RecoveredJournal journal = new Recovery(directory, found, database, table).read(segments, mark.sequence());
             if (options.fsync()) {
-                FoundFiles.sync(directory, segments, journal, mark);
+                StartupSync.sync(directory, segments, journal, mark);
             }
             return new Opened(found, mark, database, table, segments, journal);
         } catch (ClosedByInterruptException e) {
@@ -131,8 +131,8 @@ public final class StorageOpening {
         if (new Migration(directory, identity.storageId()).isUnfinished()) {
             throw Refusals.of(Kind.NEEDS_MIGRATION, directory, "its migration was interrupted");
         }
-        long acknowledged = Mark.read(directory, identity.storageId());
-        Database database = resources.add(readDatabase(directory));
+        long acknowledged = HighWaterMark.read(directory, identity.storageId());
+        LogDatabase database = resources.add(readDatabase(directory));
         LogTable table = new LogTable(database);
         List<Segment> segments = MissingFiles.isMissing(journal()) ? List.of() : SegmentPool.list(journal());
         applyLast(new Recovery(directory, identity, database, table).read(segments, acknowledged), table);
@@ -223,7 +223,7 @@ public final class StorageOpening {
     private Identity startOver(Identity identity) throws IOException {
         DurableFiles.deleteTree(log);
         DurableFiles.deleteTree(directory.resolve("snapshots"));
-        Mark.create(directory, identity.storageId());
+        HighWaterMark.create(directory, identity.storageId());
         return identity;
     }
 
@@ -237,7 +237,7 @@ public final class StorageOpening {
     }
 
     /** Opens the database, or creates it if the incarnation is 0. */
-    private Database openDatabase(Identity identity) throws IOException {
+    private LogDatabase openDatabase(Identity identity) throws IOException {
         boolean isNew = identity.incarnation() == 0;
         if (!isNew) {
             DatabaseRebuild.finish(rocks(directory));
@@ -246,7 +246,7 @@ public final class StorageOpening {
         DurableFiles.createDirectories(rocks(directory));
         DurableFiles.createDirectories(journal());
         try {
-            Database database = Database.open(rocks(directory), options, isNew);
+            LogDatabase database = LogDatabase.open(rocks(directory), options, isNew);
             if (isNew) {
                 begin(database, identity);
             }
@@ -257,11 +257,11 @@ public final class StorageOpening {
     }
 
     /** Opens the database for reading. */
-    static Database readDatabase(Path directory) throws IOException {
+    static LogDatabase readDatabase(Path directory) throws IOException {
         NativeLibrary.require(directory);
         requireManifest(directory);
         try {
-            return Database.openReadOnly(DatabaseRebuild.locate(rocks(directory)), RocksOptions.defaults());
+            return LogDatabase.openReadOnly(DatabaseRebuild.locate(rocks(directory)), RocksOptions.defaults());
         } catch (RocksDBException e) {
             throw refused(directory, e);
         }
@@ -282,7 +282,7 @@ public final class StorageOpening {
                 Diagnosis.kind(e), directory, "RocksDB refuses its log: " + e.getMessage(), e);
     }
 
-    private static void begin(Database database, Identity identity) throws IOException, RocksDBException {
+    private static void begin(LogDatabase database, Identity identity) throws IOException, RocksDBException {
         try (WriteBatch batch = new WriteBatch()) {
             batch.put(StorageRecord.key(), new StorageRecord(identity.storageId(), 1, 0).encode());
             database.write(batch);
