@@ -64,7 +64,7 @@ class TablesMutantTest {
                     "(true), List.of(families.findOrCreate(OWN_FAMILY))"),
             mutant(
                     "gap-hides-later-row",
-                    "A put takes its key out of the gap that scans jump over.",
+                    "A put takes its key out of the tombstone range that scans jump over.",
                     "FamilyReader",
                     "row.value == null ? List.of() : split(row.key)",
                     "List.of()"));
