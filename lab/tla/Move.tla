@@ -92,11 +92,11 @@ Engine ==
   \/ decided = {} /\ Joining # {} /\ IsCaughtUp /\ Decide(MembersAt(Last) \ log[Last].leaving)
   \/ decided # {} /\ IsMajority(InSync, decided) /\ Commit(decided, {}, {})
 
-(* The autopilot of the leader: Steering. It may take any of the possible steps. *)
+(* The autopilot of the leader: MembershipReconciler. It may take any of the possible steps. *)
 
 AllAgree(wanted) == \A n \in Answering \cap (MembersAt(Last) \cup wanted) : list[n].wanted = wanted
 
-(* DutyMembers.approves *)
+(* AssignedMembers.approves *)
 IsApproved(given) == Last <= given.index
 
 Replaced(wanted) == IF Cardinality(Voters) < Cardinality(wanted) THEN {{}} ELSE {{n} : n \in Voters \ wanted}
@@ -134,7 +134,7 @@ Partition ==
 Holders == log[row.index].voters
 Silent == {n \in Nodes : said[n] = "silent"}
 
-(* Corrections.follow, for a leader that reports the members with this index. *)
+(* RowReconciler.onLeaderReport, for a leader that reports the members with this index. *)
 IsOld(i) == i < row.index
 AddsOnlyWanted(voters) == voters \subseteq Holders \cup row.wanted
 KeepsWanted(voters) == Holders \cap row.wanted \subseteq voters
@@ -144,7 +144,7 @@ LostHolders(voters) ==
   LET former == Holders \cup row.lost
   IN IF row.isConfirmed /\ voters \subseteq former THEN (IF voters = row.wanted THEN row.lost ELSE former) \ voters ELSE {}
 
-(* Steps.withDoubt. Only readiness depends on it, so the other checks turn it off. *)
+(* MoveScheduler.withDoubt. Only readiness depends on it, so the other checks turn it off. *)
 Doubts == TRUE
 Forgets(named) == ~row.isConfirmed \/ ~(row.wanted \ Holders \subseteq named)
 IsInDoubt(named) == row.isInDoubt \/ (Doubts /\ Forgets(named))
@@ -156,7 +156,7 @@ Correct(i) ==
                   isInDoubt |-> IsInDoubt(log[i].voters)]
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
-(* Steps. A lost copy returns to its node, with or without a plan, unless another node comes in its place. *)
+(* MoveScheduler. A lost copy returns to its node, with or without a plan, unless another node comes in its place. *)
 Refilled == IF row.wanted \subseteq Holders \cup row.lost THEN Holders \cup row.lost ELSE row.wanted
 Aim == IF (row.lost \cap Refilled) \ Silent # {} THEN Refilled ELSE target
 Surplus == row.wanted \ Aim
@@ -184,7 +184,7 @@ Step ==
      ELSE IF Cardinality(row.wanted) > Cardinality(Aim) THEN Shrink ELSE Grow
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
-(* Survey.clearsDoubt and HeldReplica.describe. The number of the doubt shows that a report is newer than the list. *)
+(* ReportIndex.clearsDoubt and HeldReplica.describe. The number of the doubt shows that a report is newer than the list. *)
 FollowsRow(n) == list[n].wanted = row.wanted
 Clears(n) == copy[n] > Empty /\ FollowsRow(n) /\ MembersAt(copy[n]) \subseteq Holders \cup row.wanted
 
@@ -194,7 +194,7 @@ ClearDoubt ==
   /\ row' = [row EXCEPT !.isInDoubt = FALSE]
   /\ UNCHANGED <<group, away, copy, agents, said, target, late, budget, past>>
 
-(* Steps.withEligibleLost: a node that the plan does not use may have left the wanted members. *)
+(* MoveScheduler.withEligibleLost: a node that the plan does not use may have left the wanted members. *)
 Forget(n) ==
   /\ target # NoPlan /\ n \notin target
   /\ row' = [row EXCEPT !.lost = @ \ {n}]
@@ -210,7 +210,7 @@ DutyOf(n) ==
   IF row.isConfirmed /\ (n \in row.wanted \/ copy[n] # None)
   THEN [index |-> row.index, wanted |-> row.wanted] ELSE NoDuty
 
-(* HeldReplica.steer. It cannot tell while the newest members of the replica are not committed. *)
+(* HeldReplica.onDuty. It cannot tell while the newest members of the replica are not committed. *)
 IsOutdated(n, d) == copy[n] > d.index /\ ~(decided # {} /\ copy[n] = Last)
 
 (* Agent.visit, with a new duty or the old one. *)
@@ -267,7 +267,7 @@ BecomeReady(n) ==
   /\ unfilled' = unfilled \ {n}
   /\ UNCHANGED <<group, away, copy, agents, directory, late, budget, past>>
 
-(* Removals. An answer may be of any age, so it has any members that were ever committed. *)
+(* DeletionGuard. An answer may be of any age, so it has any members that were ever committed. *)
 Excludes(n, i) == n \notin MembersAt(i)
 IsNewerThanCopy(n, i) == i >= copy[n]
 IsNewerThanDuty(n, i) == i >= duty[n].index
@@ -332,7 +332,7 @@ EndController ==
   /\ late' = {message \in late : ~message.isReport}
   /\ UNCHANGED <<group, away, copy, agents, target, past>>
 
-(* Round.isConfirmed: the restored directory has another history. *)
+(* ClusterView.isConfirmed: the restored directory has another history. *)
 Restored(i) ==
   [index |-> i, wanted |-> MembersAt(i) \ log[i].leaving, lost |-> {}, isConfirmed |-> FALSE, isInDoubt |-> FALSE]
 MayRestore == TRUE

@@ -42,16 +42,16 @@ Serves(own) == own.group # 0 /\ own.confirmed = own.group
 -----------------------------------------------------------------------------
 (* The leader of the directory. *)
 
-(* Round *)
+(* ClusterView *)
 IsFounded == table.isFounded \/ \E n \in Nodes : said[n].isFounded
 HasHeardAll == \A n \in wanted : said[n].answers
 
-(* Steps.mayFound and Survey.hasGroup *)
+(* MoveScheduler.mayFound and ReportIndex.hasGroup *)
 MayFound == ~IsFounded /\ HasHeardAll /\ \A n \in Nodes : said[n].group = 0
 
 HasLeader(id) == id # 0 /\ \E n \in Nodes : said[n].group = id
 
-(* Corrections. A backup from before the end of the founding may name a group that was replaced. *)
+(* RowReconciler. A backup from before the end of the founding may name a group that was replaced. *)
 KnownId == IF IsFounded /\ ~table.isFounded /\ ~table.isConfirmed THEN 0 ELSE table.id
 
 MayHaveServed(n) ==
@@ -66,7 +66,7 @@ Follow(n) ==
   /\ said[n].group = KnownId \/ IsSuccessor(n)
   /\ table' = [id |-> said[n].group, founder |-> n, isFounded |-> IsFounded, isConfirmed |-> TRUE]
 
-(* Steps.withFounders *)
+(* MoveScheduler.withFounders *)
 ChooseFounder ==
   /\ MayFound
   /\ \E n \in IF table.founder # 0 /\ said[table.founder].answers THEN {table.founder} ELSE wanted :
@@ -85,7 +85,7 @@ Controller ==
 -----------------------------------------------------------------------------
 (* The nodes. *)
 
-(* Orders.confirmations *)
+(* DesiredState.confirmations *)
 MayConfirm == table.isFounded
 
 (* A report, and the assignment in its reply. *)

@@ -57,18 +57,18 @@ public final class Autopilot implements AutoCloseable {
     private final AutopilotOptions options;
     private final WantedMembers source;
     private final WantedReader reader;
-    private final Survey survey;
-    private final Actions actions;
+    private final ReportExchange exchange;
+    private final StepExecutor executor;
     private final Host.Lane lane;
     private final NodeWatch watch;
     private final NodeWatch.Watched watched;
-    private final Rounds rounds;
-    private final Resting resting;
+    private final RoundScheduler scheduler;
+    private final Quiescence quiescence;
     private final long startNanos;
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
     /** Present from the first call of {@link #close} on. */
-    private volatile Optional<Departure> departure = Optional.empty();
+    private volatile Optional<GracefulLeave> leave = Optional.empty();
 
     /** The result of the last {@link #look}. */
     private final AtomicReference<@Nullable Local> seen = new AtomicReference<>();
@@ -85,20 +85,20 @@ public final class Autopilot implements AutoCloseable {
         name = replica.group() + "/" + self;
         startNanos = host.nanoTime();
         lane = host.lane(name + "-autopilot");
-        rounds = new Rounds(name, host, lane, options, new Work());
+        scheduler = new RoundScheduler(name, host, lane, options, new Work());
         watch = NodeChannel.acquire(node, options);
-        watched = new NodeWatch.Watched(replica.group(), this::look, rounds::onNews);
+        watched = new NodeWatch.Watched(replica.group(), this::look, scheduler::onNews);
         source = wanted;
         reader = watch.sources().acquire(name, wanted);
-        survey = new Survey(
+        exchange = new ReportExchange(
                 node,
                 replica.group(),
                 options,
                 this::report,
-                rounds,
+                scheduler,
                 watch.channel().isSubscribed());
-        actions = new Actions(replica, name, options, rounds::onNews);
-        resting = new Resting(watch, watched, survey, options);
+        executor = new StepExecutor(replica, name, options, scheduler::onNews);
+        quiescence = new Quiescence(watch, watched, exchange, options);
     }
 
     /** Does the same as {@link #start(Replica.Builder, WantedMembers, AutopilotOptions)} with the default options. */
@@ -120,23 +120,23 @@ public final class Autopilot implements AutoCloseable {
         Objects.requireNonNull(options);
         ReplicaEvents events = new ReplicaEvents();
         Replica started = replica.joinOrFound().listener(events).start();
-        return Surroundings.callOnPlatformThread(started.node().host(), () -> steer(started, wanted, options, events));
+        return Surroundings.callOnPlatformThread(started.node().host(), () -> attach(started, wanted, options, events));
     }
 
-    private static Autopilot steer(
+    private static Autopilot attach(
             Replica started, WantedMembers wanted, AutopilotOptions options, ReplicaEvents events) {
         Autopilot autopilot = new Autopilot(started, wanted, options);
         try {
-            autopilot.survey.start();
+            autopilot.exchange.start();
         } catch (RuntimeException e) {
             autopilot.closeLanes();
             started.close();
             throw e;
         }
-        autopilot.reader.follow(autopilot.watched.onNews());
+        autopilot.reader.addListener(autopilot.watched.onNews());
         autopilot.watch.add(autopilot.watched);
-        events.follow(autopilot.rounds::onNews, autopilot::stop);
-        autopilot.rounds.onNews();
+        events.subscribe(autopilot.scheduler::onNews, autopilot::stop);
+        autopilot.scheduler.onNews();
         return autopilot;
     }
 
@@ -150,39 +150,39 @@ public final class Autopilot implements AutoCloseable {
     }
 
     private void look() {
-        rounds.resume();
+        scheduler.resume();
         reader.resume(look(replica.status()).wanted());
     }
 
     /** Every report comes from here, so a peer that has one learns when it is outdated. Any thread. */
     private Local look(Status status) {
         Optional<String> refusal = options.mayFound()
-                ? survey.firstWithGroup()
+                ? exchange.firstWithGroup()
                         .map(peer -> "has met a group at " + peer
                                 + "; start the members of that group, restore a backup, or restart it to begin empty")
                 : Optional.of(
                         "may not found one; start the members that have the data, restore a backup, or, if the group is new, allow founding");
         Wanted wanted = reader.get(startNanos);
-        boolean stopsSoon = departure.filter(Departure::stopsSoon).isPresent();
+        boolean stopsSoon = leave.filter(GracefulLeave::stopsSoon).isPresent();
         Report report = Report.of(replica, status, wanted, refusal, stopsSoon);
         Local local = new Local(report, wanted, status.membership(), status.leader());
         Local before = seen.getAndSet(local);
         if (before == null || !before.report().equals(report)) {
             watch.channel().changes().add(replica.group());
-            rounds.onNews();
+            scheduler.onNews();
         } else if (!before.wanted().equals(wanted)
                 || !before.members().equals(local.members())
                 || !before.leader().equals(local.leader())) {
-            rounds.onNews();
+            scheduler.onNews();
         }
         return local;
     }
 
-    private Set<PeerId> contacts(Situation now) {
+    private Set<PeerId> contacts(GroupView now) {
         Set<PeerId> peers = new TreeSet<>(now.wanted().members().keySet());
         peers.addAll(now.members().members().keySet());
         if (!now.own().hasGroup()) {
-            peers.addAll(survey.askers());
+            peers.addAll(exchange.askers());
             now.answers().values().stream()
                     .map(answer -> answer.report().standing())
                     .filter(standing -> standing.phase() == Standing.Phase.FOUNDING)
@@ -212,40 +212,40 @@ public final class Autopilot implements AutoCloseable {
     }
 
     private static void leaveAndClose(List<Autopilot> all) {
-        List<Departure> departures = all.stream().map(Autopilot::depart).toList();
-        departures.forEach(Departure::awaitList);
-        departures.forEach(Departure::awaitRemoval);
+        List<GracefulLeave> leaves = all.stream().map(Autopilot::beginLeave).toList();
+        leaves.forEach(GracefulLeave::awaitList);
+        leaves.forEach(GracefulLeave::awaitRemoval);
         all.forEach(Autopilot::stop);
         Replica.closeAll(all.stream().map(Autopilot::replica).toList());
     }
 
-    private synchronized Departure depart() {
-        Departure begun = departure.orElseGet(() -> new Departure(replica, reader, survey, options));
-        departure = Optional.of(begun);
+    private synchronized GracefulLeave beginLeave() {
+        GracefulLeave begun = leave.orElseGet(() -> new GracefulLeave(replica, reader, exchange, options));
+        leave = Optional.of(begun);
         if (isStopped.get()) {
             begun.end();
         }
-        rounds.onNews();
+        scheduler.onNews();
         return begun;
     }
 
     private void stop() {
         if (isStopped.compareAndSet(false, true)) {
-            survey.close();
+            exchange.close();
             closeLanes();
-            departure.ifPresent(Departure::end);
+            leave.ifPresent(GracefulLeave::end);
         }
     }
 
     private void closeLanes() {
         lane.close();
-        reader.unfollow(watched.onNews());
+        reader.removeListener(watched.onNews());
         watch.sources().release(reader);
         watch.release(watched);
     }
 
     /** Lane only. */
-    private final class Work implements Rounds.Work {
+    private final class Work implements RoundScheduler.Work {
         private @Nullable Status observed;
         private long observedAtNanos;
         private @Nullable Membership members;
@@ -259,7 +259,7 @@ public final class Autopilot implements AutoCloseable {
         private @Nullable Report told;
 
         @Override
-        public Situation observe() {
+        public GroupView observe() {
             long nowNanos = host.nanoTime();
             Status status = replica.status();
             Local local = look(status);
@@ -272,46 +272,52 @@ public final class Autopilot implements AutoCloseable {
                 wasMember = isMember;
                 membersSinceNanos = host.nanoTime();
             }
-            departure.ifPresent(Departure::check);
-            SortedMap<PeerId, Answer> answers = survey.answersSince(nowNanos - options.freshNanos());
+            leave.ifPresent(GracefulLeave::check);
+            SortedMap<PeerId, Answer> answers = exchange.answersSince(nowNanos - options.freshNanos());
             answers.put(self, new Answer(local.report(), nowNanos));
-            Set<PeerId> heard = survey.heardSince(nowNanos - options.patienceNanos());
-            return new Situation(
-                    self, local.wanted(), local.members(), membersSinceNanos, answers, heard, survey.firstWithGroup());
+            Set<PeerId> heard = exchange.heardSince(nowNanos - options.graceNanos());
+            return new GroupView(
+                    self,
+                    local.wanted(),
+                    local.members(),
+                    membersSinceNanos,
+                    answers,
+                    heard,
+                    exchange.firstWithGroup());
         }
 
         @Override
         public boolean isAnswered() {
-            return survey.isAnswered();
+            return exchange.isAnswered();
         }
 
         @Override
-        public boolean isUrgent(Situation now) {
-            return leads() || isEnteringOrLeaving(now) || !now.own().equals(told);
+        public boolean isUrgent(GroupView now) {
+            return leads() || isJoiningOrLeaving(now) || !now.own().equals(told);
         }
 
         private boolean leads() {
             return Objects.requireNonNull(observed).role() == Role.LEADER;
         }
 
-        private boolean isEnteringOrLeaving(Situation now) {
-            return now.own().phase() != Standing.Phase.MEMBER || departure.isPresent();
+        private boolean isJoiningOrLeaving(GroupView now) {
+            return now.own().phase() != Standing.Phase.MEMBER || leave.isPresent();
         }
 
         @Override
-        public boolean expectsChange(Situation now) {
+        public boolean expectsChange(GroupView now) {
             Report own = now.own();
-            return isEnteringOrLeaving(now)
+            return isJoiningOrLeaving(now)
                     || (Objects.requireNonNull(observed).leader().isPresent()
                             && (!own.health().isReady() || own.membersIndex() == 0));
         }
 
         @Override
-        public Turns turns(Situation now) {
-            return watch.turns(isEnteringOrLeaving(now) || (leads() && hasStepAhead(now)));
+        public RateLimiter limiter(GroupView now) {
+            return watch.limiter(isJoiningOrLeaving(now) || (leads() && hasStepAhead(now)));
         }
 
-        private boolean hasStepAhead(Situation now) {
+        private boolean hasStepAhead(GroupView now) {
             Set<PeerId> wanted = now.wanted().members().keySet();
             return now.members().change().isPresent()
                     || (!wanted.isEmpty() && !wanted.equals(now.members().voters()))
@@ -319,15 +325,15 @@ public final class Autopilot implements AutoCloseable {
         }
 
         @Override
-        public void decide(Situation now) {
+        public void decide(GroupView now) {
             decided = Optional.empty();
             // After a rest, a peer without a recent answer need not be silent.
-            if (now.answers().keySet().containsAll(survey.heardSince(observedAtNanos - options.freshNanos()))) {
+            if (now.answers().keySet().containsAll(exchange.heardSince(observedAtNanos - options.freshNanos()))) {
                 decided = Optional.of(takeStepsOrExplain(now, Objects.requireNonNull(observed)));
             }
         }
 
-        private List<Step> takeStepsOrExplain(Situation now, Status status) {
+        private List<Step> takeStepsOrExplain(GroupView now, Status status) {
             try {
                 return takeSteps(now, status);
             } catch (RuntimeException e) {
@@ -337,50 +343,51 @@ public final class Autopilot implements AutoCloseable {
             }
         }
 
-        private List<Step> takeSteps(Situation now, Status status) {
+        private List<Step> takeSteps(GroupView now, Status status) {
             boolean isLive = now.own().health().isLive();
             List<Step> steps = List.of();
             if (isLive) {
                 steps = now.own().phase() == Standing.Phase.MEMBER
-                        ? new Steering(now, status.leader(), options.settleNanos(), source instanceof ApprovedMembers)
+                        ? new MembershipReconciler(
+                                        now, status.leader(), options.settleNanos(), source instanceof ApprovedMembers)
                                 .next()
-                        : List.of(new Entering(now).next());
-                actions.take(steps, status, () -> isApproved(now), observedAtNanos);
-                actions.wakeIf(status.leader().filter(now::isGone).isPresent());
+                        : List.of(new BootstrapPlanner(now).next());
+                executor.take(steps, status, () -> isApproved(now), observedAtNanos);
+                executor.wakeIf(status.leader().filter(now::isGone).isPresent());
             }
-            replica.setAwaitsFounding(isLive && new Entering(now).awaitsFounding());
+            replica.setAwaitsFounding(isLive && new BootstrapPlanner(now).awaitsFounding());
             return steps;
         }
 
-        private boolean isApproved(Situation now) {
+        private boolean isApproved(GroupView now) {
             return !(source instanceof ApprovedMembers approving)
                     || approving.approves(
                             now.wanted().members().keySet(), now.members().index());
         }
 
         @Override
-        public void ask(Situation now) {
+        public void ask(GroupView now) {
             Set<PeerId> peers = contacts(now);
             told = now.own();
-            resting.follow(peers, host.nanoTime());
-            survey.ask(peers, watch::isOverloaded, host.nanoTime());
+            quiescence.beforeAsk(peers, host.nanoTime());
+            exchange.ask(peers, watch::isOverloaded, host.nanoTime());
         }
 
         @Override
-        public boolean tryRest(Situation now, long newsAtNanos) {
-            return departure.isEmpty()
+        public boolean tryRest(GroupView now, long newsAtNanos) {
+            return leave.isEmpty()
                     && decided.isPresent()
-                    && resting.tryBegin(now, decided.get(), newsAtNanos, observedAtNanos);
+                    && quiescence.tryBegin(now, decided.get(), newsAtNanos, observedAtNanos);
         }
 
         @Override
         public void wake() {
-            resting.end();
+            quiescence.end();
         }
 
         @Override
         public void resume(long waitedNanos) {
-            resting.excuse(waitedNanos);
+            quiescence.discountSilence(waitedNanos);
         }
     }
 }

@@ -59,7 +59,7 @@ public record AutopilotOptions(Duration interval, boolean mayFound, Duration lea
     }
 
     /** How long the source may hang, and how long a process may be silent while it is being added. */
-    long patienceNanos() {
+    long graceNanos() {
         return 30 * interval.toNanos();
     }
 }

@@ -37,13 +37,13 @@ final class NodeChannel implements Transport.Receiver {
     private final AtomicBoolean isInvalidLogged = new AtomicBoolean();
 
     /** Guarded by the class. */
-    private final Map<Pace, Shared<NodeWatch>> used = new LinkedHashMap<>();
+    private final Map<WatchKey, RefCounted<NodeWatch>> used = new LinkedHashMap<>();
 
     private volatile List<NodeWatch> watches = List.of();
     private volatile boolean isSubscribed;
 
     /** The autopilots that have the same share a watch. */
-    private record Pace(Host host, Duration interval) {}
+    private record WatchKey(Host host, Duration interval) {}
 
     private NodeChannel(Node node) {
         transport = node.transport();
@@ -57,8 +57,8 @@ final class NodeChannel implements Transport.Receiver {
         NodeChannel channel = open == null ? open(node) : open;
         NodeWatch watch = channel.used
                 .computeIfAbsent(
-                        new Pace(node.host(), options.interval()),
-                        pace -> new Shared<>(new NodeWatch(channel, node, options)))
+                        new WatchKey(node.host(), options.interval()),
+                        key -> new RefCounted<>(new NodeWatch(channel, node, options)))
                 .acquire();
         channel.listWatches();
         return watch;
@@ -79,7 +79,7 @@ final class NodeChannel implements Transport.Receiver {
     /** Returns true if that was the last user of the watch. */
     boolean release(NodeWatch watch) {
         synchronized (NodeChannel.class) {
-            boolean wasLast = Shared.release(used, watch);
+            boolean wasLast = RefCounted.release(used, watch);
             listWatches();
             if (used.isEmpty()) {
                 OPEN.remove(transport);
@@ -92,7 +92,7 @@ final class NodeChannel implements Transport.Receiver {
     }
 
     private void listWatches() {
-        watches = used.values().stream().map(Shared::get).toList();
+        watches = used.values().stream().map(RefCounted::get).toList();
     }
 
     ChangeLog changes() {

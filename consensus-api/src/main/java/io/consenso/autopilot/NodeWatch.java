@@ -33,15 +33,15 @@ final class NodeWatch {
     /** The questions of fewer groups overload no peer. */
     private static final int GROUPS_UNTHROTTLED_MAX = 32;
 
-    private static final int WORKING_TURNS = 256;
-    private static final int WATCHING_TURNS = 128;
+    private static final int WORKING_PERMITS = 256;
+    private static final int WATCHING_PERMITS = 128;
 
-    private final Turns working = new Turns(WORKING_TURNS);
-    private final Turns watching = new Turns(WATCHING_TURNS);
+    private final RateLimiter working = new RateLimiter(WORKING_PERMITS);
+    private final RateLimiter watching = new RateLimiter(WATCHING_PERMITS);
     private final NodeChannel channel;
     private final Host host;
     private final Host.Lane lane;
-    private final Repetition ticks;
+    private final PeriodicTask ticks;
     private final SourceReaders sources;
     private final long asker;
     private final long intervalNanos;
@@ -76,7 +76,7 @@ final class NodeWatch {
         this.channel = channel;
         host = node.host();
         lane = host.lane(node.self() + "-autopilots");
-        ticks = new Repetition(node.self().value(), lane, options.interval(), this::tick);
+        ticks = new PeriodicTask(node.self().value(), lane, options.interval(), this::tick);
         sources = new SourceReaders(node, lane, options);
         asker = host.random().nextLong();
         intervalNanos = options.interval().toNanos();
@@ -92,7 +92,7 @@ final class NodeWatch {
     }
 
     /** Autopilots that have work do not wait behind those that only watch their groups. */
-    Turns turns(boolean hasWork) {
+    RateLimiter limiter(boolean hasWork) {
         return hasWork ? working : watching;
     }
 
@@ -104,7 +104,7 @@ final class NodeWatch {
     }
 
     /** Reports the changes of these peers to the autopilot, in place of those before. */
-    synchronized void follow(Watched autopilot, Set<PeerId> peers) {
+    synchronized void subscribe(Watched autopilot, Set<PeerId> peers) {
         peers.forEach(peer ->
                 polled.computeIfAbsent(peer, first -> new Polled()).groups.add(autopilot));
         polled.forEach((peer, state) -> {
@@ -140,8 +140,8 @@ final class NodeWatch {
 
     private void tick() {
         long nowNanos = host.nanoTime();
-        working.renew();
-        watching.renew();
+        working.refill();
+        watching.refill();
         silenced(nowNanos).forEach(this::wakeAll);
         questions(nowNanos).forEach(channel::send);
         sources.readAll();
@@ -231,7 +231,7 @@ final class NodeWatch {
     /** Tells the peers that the autopilot has ended. The last one ends this watch. */
     void release(Watched autopilot) {
         all.remove(autopilot);
-        follow(autopilot, Set.of());
+        subscribe(autopilot, Set.of());
         channel.changes().add(autopilot.group());
         if (channel.release(this)) {
             lane.close();

@@ -14,7 +14,7 @@ final class ReplicaEvents implements ReplicaListener {
     private volatile Runnable onChange = () -> {};
 
     /** @param end also runs if the replica is closed already */
-    void follow(Runnable change, Runnable end) {
+    void subscribe(Runnable change, Runnable end) {
         onChange = change;
         var unused = closed.thenRun(end);
     }

@@ -26,7 +26,7 @@ final class SourceReaders {
     private final AutopilotOptions options;
 
     /** Guarded by this. */
-    private final Map<Source, Shared<WantedReader>> readers = new LinkedHashMap<>();
+    private final Map<Source, RefCounted<WantedReader>> readers = new LinkedHashMap<>();
 
     private volatile List<WantedReader> polled = List.of();
     private volatile Host.Lane common;
@@ -60,7 +60,7 @@ final class SourceReaders {
     /** Returns the reader of a source. The caller must {@link #release} it once. */
     synchronized WantedReader acquire(String name, WantedMembers source) {
         WantedReader reader = readers.computeIfAbsent(
-                        new Source(source), first -> new Shared<>(new WantedReader(name, source, node, options)))
+                        new Source(source), first -> new RefCounted<>(new WantedReader(name, source, node, options)))
                 .acquire();
         list();
         return reader;
@@ -69,7 +69,7 @@ final class SourceReaders {
     void release(WantedReader reader) {
         boolean wasLast;
         synchronized (this) {
-            wasLast = Shared.release(readers, reader);
+            wasLast = RefCounted.release(readers, reader);
             list();
         }
         if (wasLast) {
@@ -79,7 +79,7 @@ final class SourceReaders {
 
     private void list() {
         polled = readers.values().stream()
-                .map(Shared::get)
+                .map(RefCounted::get)
                 .filter(WantedReader::isPolled)
                 .toList();
     }

@@ -34,7 +34,7 @@ final class WantedReader {
     private final Host host;
     private final AutopilotOptions options;
     private final Host.Lane lane;
-    private final List<Runnable> followers = new CopyOnWriteArrayList<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Reading last;
     private volatile boolean isQuick;
 
@@ -64,25 +64,25 @@ final class WantedReader {
     }
 
     /** Runs the task when the list changes, and when it has settled. */
-    void follow(Runnable onChange) {
-        followers.add(onChange);
+    void addListener(Runnable onChange) {
+        listeners.add(onChange);
         announcing.ifPresent(approving -> approving.onChange(() -> {
             var unused = readNow();
         }));
         var unused = readNow();
-        Repetition.after(lane, options.settleNanos(), () -> readThen(onChange));
+        PeriodicTask.after(lane, options.settleNanos(), () -> readThen(onChange));
     }
 
-    void unfollow(Runnable onChange) {
-        followers.remove(onChange);
+    void removeListener(Runnable onChange) {
+        listeners.remove(onChange);
     }
 
     private void readThen(Runnable task) {
         var unused = readNow().thenRun(task);
     }
 
-    private void tellFollowers() {
-        followers.forEach(Runnable::run);
+    private void notifyListeners() {
+        listeners.forEach(Runnable::run);
     }
 
     /** Returns a future that completes after a read that begins after this call. */
@@ -172,16 +172,16 @@ final class WantedReader {
         last = after;
         isQuick = host.nanoTime() - began < QUICK_NANOS;
         if (!after.failure().equals(before.failure()) || !after.members().equals(before.members())) {
-            tellFollowers();
+            notifyListeners();
             settle(after);
         }
     }
 
     /** Skips the extra read if the source has changed again, so that such reads cause no further ones. */
     private void settle(Reading changed) {
-        Repetition.after(lane, options.settleNanos(), () -> {
+        PeriodicTask.after(lane, options.settleNanos(), () -> {
             if (last.failure().isEmpty() && last.sinceNanos() == changed.sinceNanos()) {
-                readThen(this::tellFollowers);
+                readThen(this::notifyListeners);
             }
         });
     }
@@ -230,7 +230,7 @@ final class WantedReader {
     /** @param startNanos no list counts as older. An autopilot that starts must give an existing group time to reach it */
     Wanted get(long startNanos) {
         Reading reading = last;
-        boolean hangs = isPolled() && host.nanoTime() - reading.atNanos() > options.patienceNanos();
+        boolean hangs = isPolled() && host.nanoTime() - reading.atNanos() > options.graceNanos();
         Optional<String> failure = hangs ? Optional.of("the source does not answer") : reading.failure();
         long sameNanos = Math.min(reading.atNanos() - reading.sinceNanos(), reading.atNanos() - startNanos);
         boolean isSettled = failure.isEmpty() && sameNanos >= options.settleNanos();

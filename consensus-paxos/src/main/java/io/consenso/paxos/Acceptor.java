@@ -27,7 +27,7 @@ import java.util.Optional;
  * afterwards.
  */
 final class Acceptor {
-    private final Node node;
+    private final PaxosState state;
     private final Learner learner;
     private long votedBallot;
     private Optional<PeerId> leader = Optional.empty();
@@ -43,8 +43,8 @@ final class Acceptor {
 
     private record Request(PeerId from, Prepare prepare) {}
 
-    Acceptor(Node node, Learner learner) {
-        this.node = node;
+    Acceptor(PaxosState state, Learner learner) {
+        this.state = state;
         this.learner = learner;
     }
 
@@ -53,8 +53,8 @@ final class Acceptor {
      * {@link Nack}.
      */
     boolean admits(PeerId from, Balloted message) {
-        if (message.ballot() < node.promised()) {
-            node.send(from, new Nack(message.ballot(), node.promised(), node.chosen()));
+        if (message.ballot() < state.promised()) {
+            state.send(from, new Nack(message.ballot(), state.promised(), state.chosen()));
             return false;
         }
         return true;
@@ -65,9 +65,9 @@ final class Acceptor {
      * leader that hands over has ended its lease. All leases of lower ballots had ended before it was elected.
      */
     boolean isLeased(PeerId from, Balloted message) {
-        return message.ballot() > node.promised()
-                && node.leaseGrant().excludes(from, node.now())
-                && !(message instanceof Prepare prepare && prepare.isHandedOver(node.promised()));
+        return message.ballot() > state.promised()
+                && state.leaseGrant().excludes(from, state.now())
+                && !(message instanceof Prepare prepare && prepare.isHandedOver(state.promised()));
     }
 
     /**
@@ -76,49 +76,49 @@ final class Acceptor {
      * read is reported as faulty. Leaving it out would mean that there was no vote.
      */
     void onPrepare(PeerId from, Prepare prepare) {
-        node.promise(prepare.ballot());
+        state.promise(prepare.ballot());
         postponed = Optional.of(new Request(from, prepare));
         answerRequest();
     }
 
     /** Waits until the last report is sent. Otherwise reports would pile up while the disk hangs. */
     private void answerRequest() {
-        if (postponed.isEmpty() || node.durableBatch() < reportBatch) {
+        if (postponed.isEmpty() || state.durableBatch() < reportBatch) {
             return;
         }
         Request request = postponed.get();
-        if (request.prepare().ballot() == node.promised()
-                && !node.records().loadAll(Math.max(request.prepare().from(), node.chosen() + 1))) {
+        if (request.prepare().ballot() == state.promised()
+                && !state.records().loadAll(Math.max(request.prepare().from(), state.chosen() + 1))) {
             return;
         }
         postponed = Optional.empty();
-        if (request.prepare().ballot() == node.promised()) {
-            reportBatch = node.lastBatchWithPromise();
+        if (request.prepare().ballot() == state.promised()) {
+            reportBatch = state.lastBatchWithPromise();
             report(request.from(), request.prepare());
         }
     }
 
     private void report(PeerId from, Prepare prepare) {
         long first = prepare.from();
-        long cursor = Math.max(first, node.chosen() + 1);
+        long cursor = Math.max(first, state.chosen() + 1);
         boolean isLast;
         do {
-            List<Entry> records = node.records()
-                    .entries(cursor, Long.MAX_VALUE, node.options().entriesBytesMax());
+            List<Entry> records = state.records()
+                    .entries(cursor, Long.MAX_VALUE, state.options().entriesBytesMax());
             long end = records.isEmpty()
                     ? Long.MAX_VALUE
                     : records.get(records.size() - 1).index();
-            isLast = records.isEmpty() || end >= node.records().last();
+            isLast = records.isEmpty() || end >= state.records().last();
             long last = isLast ? Long.MAX_VALUE : end;
-            node.sendAfterPersist(
+            state.sendAfterPersist(
                     from,
                     new Promise(
                             prepare.ballot(),
-                            node.chosen(),
+                            state.chosen(),
                             first,
                             last,
                             evidence(records, prepare),
-                            node.records().faulty(Math.max(first, node.chosen() + 1), last)));
+                            state.records().faulty(Math.max(first, state.chosen() + 1), last)));
             first = last + 1;
             cursor = first;
         } while (!isLast);
@@ -139,7 +139,7 @@ final class Acceptor {
         if (leader.isEmpty() || !leader.get().equals(from)) {
             leader = Optional.of(from);
         }
-        node.promise(accept.ballot());
+        state.promise(accept.ballot());
         for (Entry entry : accept.entries()) {
             vote(entry);
         }
@@ -147,17 +147,17 @@ final class Acceptor {
 
     private void vote(Entry entry) {
         long slot = entry.index();
-        if (learner.knows(slot) || slot > node.chosen() + 2L * node.options().slotsMax()) {
+        if (learner.knows(slot) || slot > state.chosen() + 2L * state.options().slotsMax()) {
             // Skip a slot whose value is known: the answer reports it as chosen. Also skip a slot that is too far
             // ahead: this replica must catch up first.
             return;
         }
-        if (!node.configurations().isIn()) {
+        if (!state.configurations().isIn()) {
             // The leader may count this replica already, but the other voters might never do so.
             return;
         }
-        if (node.records().ballotAt(slot) != entry.epoch()) {
-            node.records().put(entry);
+        if (state.records().ballotAt(slot) != entry.epoch()) {
+            state.records().put(entry);
         }
         if (votedBallot != entry.epoch()) {
             voted.clear();
@@ -173,19 +173,19 @@ final class Acceptor {
 
     /** Stores the leader's own vote. It counts when it is durable. */
     void voteForOwn(Entry entry) {
-        node.records().put(entry);
+        state.records().put(entry);
     }
 
     void onHeartbeat(PeerId from, Heartbeat heartbeat) {
-        node.promise(heartbeat.ballot());
-        node.leaseGrant().extend(from, node.now());
-        node.sendPromised(
+        state.promise(heartbeat.ballot());
+        state.leaseGrant().extend(from, state.now());
+        state.sendPromised(
                 from,
                 new HeartbeatReply(
                         heartbeat.ballot(),
                         heartbeat.round(),
-                        node.chosen(),
-                        node.records().last()));
+                        state.chosen(),
+                        state.records().last()));
     }
 
     /**
@@ -197,10 +197,10 @@ final class Acceptor {
         if (voted.isEmpty()) {
             return;
         }
-        if (votedBallot == node.promised()) {
+        if (votedBallot == state.promised()) {
             // A repeated proposal writes no record.
-            node.storeChosen();
-            node.sendAfterPersist(leader.orElseThrow(), new Accepted(votedBallot, node.chosen(), votedSlots()));
+            state.storeChosen();
+            state.sendAfterPersist(leader.orElseThrow(), new Accepted(votedBallot, state.chosen(), votedSlots()));
         }
         voted.clear();
     }

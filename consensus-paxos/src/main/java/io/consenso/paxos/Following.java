@@ -20,30 +20,30 @@ final class Following extends Phase {
     private long heardAt;
     private long deadline;
 
-    private Following(Node node, long timeoutNanos) {
-        super(node);
-        reads = new ForwardedReads(node.outbox(), node.nextRandom());
-        deadline = node.mayLead() ? node.now() + timeoutNanos : Long.MAX_VALUE;
+    private Following(PaxosState state, long timeoutNanos) {
+        super(state);
+        reads = new ForwardedReads(state.outbox(), state.nextRandom());
+        deadline = state.mayLead() ? state.now() + timeoutNanos : Long.MAX_VALUE;
     }
 
-    static Following withElectionTimeout(Node node) {
-        return new Following(node, node.delays().timeoutNanos());
+    static Following withElectionTimeout(PaxosState state) {
+        return new Following(state, state.delays().timeoutNanos());
     }
 
     /**
      * Creates a follower whose election timer ends after the given time. A proposer uses it after a lost duel, when
      * there is no leader.
      */
-    static Following withTimeout(Node node, long timeoutNanos) {
-        return new Following(node, timeoutNanos);
+    static Following withTimeout(PaxosState state, long timeoutNanos) {
+        return new Following(state, timeoutNanos);
     }
 
     @Override
     Role role() {
-        if (node().mayLead()) {
+        if (state().mayLead()) {
             return Role.FOLLOWER;
         }
-        return node().isVoter() ? Role.WITNESS : Role.LEARNER;
+        return state().isVoter() ? Role.WITNESS : Role.LEARNER;
     }
 
     @Override
@@ -57,14 +57,14 @@ final class Following extends Phase {
 
     @Override
     boolean hasLiveLeaderOtherThan(PeerId asking) {
-        return node().leaseGrant().excludes(asking, node().now())
-                || (isLeaderHeard && !isLeader(asking) && node().now() - heardAt < node().electionTimeoutNanos());
+        return state().leaseGrant().excludes(asking, state().now())
+                || (isLeaderHeard && !isLeader(asking) && state().now() - heardAt < state().electionTimeoutNanos());
     }
 
     /** Returns the end of the election timeout, or of the leader's lease if that is later. */
     @Override
     long wakeAtNanos() {
-        return Math.max(deadline, node().leaseGrant().endsAtNanos());
+        return Math.max(deadline, state().leaseGrant().endsAtNanos());
     }
 
     /** Records a message from the leader whose ballot is promised here, and restarts the election timer. */
@@ -74,13 +74,13 @@ final class Following extends Phase {
             leader = Optional.of(from);
         }
         isLeaderHeard = true;
-        heardAt = node().now();
+        heardAt = state().now();
         restartElectionTimer();
     }
 
     /** Restarts the election timer. Learners and witnesses have none. */
     void restartElectionTimer() {
-        deadline = node().mayLead() ? node().now() + node().delays().timeoutNanos() : Long.MAX_VALUE;
+        deadline = state().mayLead() ? state().now() + state().delays().timeoutNanos() : Long.MAX_VALUE;
     }
 
     /** Forgets the leader, because this replica has promised a higher ballot. */
@@ -99,12 +99,13 @@ final class Following extends Phase {
         if (isLeader(peer) && isLeaderHeard) {
             isLeaderHeard = false;
             deadline = Math.min(
-                    deadline, node().mayLead() ? node().now() + node().delays().earlyNanos() : deadline);
+                    deadline,
+                    state().mayLead() ? state().now() + state().delays().earlyNanos() : deadline);
         }
     }
 
     void tick() {
-        reads.expire(node().now() - 2 * node().electionTimeoutNanos());
+        reads.expire(state().now() - 2 * state().electionTimeoutNanos());
     }
 
     @Override
@@ -131,9 +132,9 @@ final class Following extends Phase {
         if (leader.isEmpty()) {
             return;
         }
-        OptionalLong request = reads.forward(node().now());
+        OptionalLong request = reads.forward(state().now());
         if (request.isPresent()) {
-            node().send(leader.get(), new Message.ReadIndexRequest(request.getAsLong()));
+            state().send(leader.get(), new Message.ReadIndexRequest(request.getAsLong()));
         }
     }
 

@@ -15,20 +15,20 @@ import java.util.function.ToLongFunction;
  * relies on the lease that such rounds extend.
  */
 final class LeaderReads implements ReadRounds.Answers {
-    private final Node node;
+    private final PaxosState state;
     private final Peers peers;
     private final Replication replication;
     private final ReadLease lease;
     private final ReadRounds rounds;
     private WindowQuorums quorums;
 
-    LeaderReads(Node node, Peers peers, Replication replication, ReadLease lease) {
-        this.node = node;
+    LeaderReads(PaxosState state, Peers peers, Replication replication, ReadLease lease) {
+        this.state = state;
         this.peers = peers;
         this.replication = replication;
         this.lease = lease;
-        rounds = new ReadRounds(node::chosen, this, lease);
-        quorums = node.quorums();
+        rounds = new ReadRounds(state::chosen, this, lease);
+        quorums = state.quorums();
     }
 
     void add(long readId) {
@@ -87,8 +87,8 @@ final class LeaderReads implements ReadRounds.Answers {
      * that have not noticed a new leader.
      */
     private void checkQuorums() {
-        if (!quorums.equals(node.quorums())) {
-            quorums = node.quorums();
+        if (!quorums.equals(state.quorums())) {
+            quorums = state.quorums();
             rounds.restart();
         }
     }
@@ -107,9 +107,9 @@ final class LeaderReads implements ReadRounds.Answers {
     }
 
     private long reached(ToLongFunction<Peer> round) {
-        return node.quorums()
+        return state.quorums()
                 .reachedAgainstElections(
-                        peer -> peer.equals(node.self()) ? rounds.newest() : round.applyAsLong(peers.get(peer)));
+                        peer -> peer.equals(state.self()) ? rounds.newest() : round.applyAsLong(peers.get(peer)));
     }
 
     void refuseAll() {
@@ -119,18 +119,18 @@ final class LeaderReads implements ReadRounds.Answers {
     @Override
     public void grant(ReadRounds.Reader reader, long index) {
         if (reader.from().isPresent()) {
-            node.send(reader.from().get(), new Message.ReadIndexReply(reader.id(), index));
+            state.send(reader.from().get(), new Message.ReadIndexReply(reader.id(), index));
         } else {
-            node.outbox().grant(reader.id(), index);
+            state.outbox().grant(reader.id(), index);
         }
     }
 
     @Override
     public void refuse(ReadRounds.Reader reader) {
         if (reader.from().isPresent()) {
-            node.send(reader.from().get(), new Message.ReadIndexRefused(reader.id()));
+            state.send(reader.from().get(), new Message.ReadIndexRefused(reader.id()));
         } else {
-            node.outbox().refuseRead(reader.id());
+            state.outbox().refuseRead(reader.id());
         }
     }
 }

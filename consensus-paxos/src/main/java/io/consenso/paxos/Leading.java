@@ -39,7 +39,7 @@ final class Leading extends Phase {
     private final Acceptor acceptor;
     private final Promises promises;
     private final LeaderReads reads;
-    private final HandOver handOver;
+    private final LeadershipTransfer transfer;
     private final MembershipProposer members;
     private final OpenProposals open;
     private final Peers peers;
@@ -73,28 +73,28 @@ final class Leading extends Phase {
 
     private long lastProgressAt;
 
-    Leading(Node node, Learner learner, Acceptor acceptor, Promises promises) {
-        super(node);
+    Leading(PaxosState state, Learner learner, Acceptor acceptor, Promises promises) {
+        super(state);
         this.learner = learner;
         this.acceptor = acceptor;
         this.promises = promises;
-        self = Optional.of(node.self());
-        peers = new Peers(node);
-        open = new OpenProposals(node);
-        witnesses = new WitnessFeed(node, peers, open);
-        replication = new Replication(node, promises.ballot(), peers, witnesses);
-        retransmission = new Retransmission(node, peers, open, witnesses, replication);
-        ReadLease lease = new ReadLease(node.options().leaseTerms(), node::now);
-        reads = new LeaderReads(node, peers, replication, lease);
-        handOver = new HandOver(node, learner, promises.ballot(), peers::heardAt, lease);
-        members = new MembershipProposer(node, learner, promises, peers, this);
-        nextSlot = node.chosen() + 1;
-        takeOverTo = Math.max(node.records().last(), promises.last());
+        self = Optional.of(state.self());
+        peers = new Peers(state);
+        open = new OpenProposals(state);
+        witnesses = new WitnessFeed(state, peers, open);
+        replication = new Replication(state, promises.ballot(), peers, witnesses);
+        retransmission = new Retransmission(state, peers, open, witnesses, replication);
+        ReadLease lease = new ReadLease(state.options().leaseTerms(), state::now);
+        reads = new LeaderReads(state, peers, replication, lease);
+        transfer = new LeadershipTransfer(state, learner, promises.ballot(), peers::heardAt, lease);
+        members = new MembershipProposer(state, learner, promises, peers, this);
+        nextSlot = state.chosen() + 1;
+        takeOverTo = Math.max(state.records().last(), promises.last());
         inheritedTo = takeOverTo;
-        lastProgressAt = node.now();
+        lastProgressAt = state.now();
         takeOver();
         reads.heartbeat();
-        heartbeatAt = node.now() + node.heartbeatNanos();
+        heartbeatAt = state.now() + state.heartbeatNanos();
     }
 
     @Override
@@ -114,15 +114,15 @@ final class Leading extends Phase {
 
     @Override
     Optional<PeerId> successor() {
-        return handOver.successor();
+        return transfer.successor();
     }
 
     long replicatedIndex() {
         return peers.chosenByAll(inheritedTo);
     }
 
-    HandOver handOver() {
-        return handOver;
+    LeadershipTransfer transfer() {
+        return transfer;
     }
 
     WitnessFeed witnesses() {
@@ -144,7 +144,7 @@ final class Leading extends Phase {
 
     @Override
     long wakeAtNanos() {
-        return node().others().isEmpty() ? Long.MAX_VALUE : heartbeatAt;
+        return state().others().isEmpty() ? Long.MAX_VALUE : heartbeatAt;
     }
 
     /**
@@ -166,7 +166,7 @@ final class Leading extends Phase {
         if (learner.knows(slot) || slot <= promises.chosen()) {
             return;
         }
-        if (!node().quorumsAt(slot).isQ1(promises.soundAt(slot))) {
+        if (!state().quorumsAt(slot).isQ1(promises.soundAt(slot))) {
             undecidable.add(slot);
             return;
         }
@@ -183,7 +183,7 @@ final class Leading extends Phase {
      * values of earlier slots may change the voters (Paxos Made Simple, 3).
      */
     private boolean isWithinWindow(long slot) {
-        return slot <= node().chosen() + node().options().slotsMax();
+        return slot <= state().chosen() + state().options().slotsMax();
     }
 
     /** Returns the first slot in which nothing has been proposed. */
@@ -199,7 +199,7 @@ final class Leading extends Phase {
         return nextSlot > takeOverTo
                 && successor().isEmpty()
                 && isWithinWindow(nextSlot)
-                && promises.satisfy(node().quorumsAt(nextSlot));
+                && promises.satisfy(state().quorumsAt(nextSlot));
     }
 
     void proposeNext(Entry.Kind kind, Bytes payload) {
@@ -216,7 +216,7 @@ final class Leading extends Phase {
         Entry entry = new Entry(slot, ballot(), kind, payload);
         acceptor.voteForOwn(entry);
         open.add(entry);
-        ownVotes.add(node().nextBatch(), slot);
+        ownVotes.add(state().nextBatch(), slot);
         replication.add(entry);
     }
 
@@ -228,9 +228,9 @@ final class Leading extends Phase {
             // After one proposal is refused, refuse all later ones of the batch, to keep their order.
             isFull |= !mayProposeNext()
                     || (open.bytes() > 0
-                            && open.bytes() + size > node().options().uncommittedBytesMax());
+                            && open.bytes() + size > state().options().uncommittedBytesMax());
             if (isFull) {
-                node().outbox().refuse(proposal);
+                state().outbox().refuse(proposal);
             } else {
                 proposeNext(Entry.Kind.COMMANDS, proposal.payload());
             }
@@ -239,10 +239,10 @@ final class Leading extends Phase {
 
     @Override
     void persisted() {
-        while (!ownVotes.isEmpty() && ownVotes.left(0) <= node().durableBatch()) {
+        while (!ownVotes.isEmpty() && ownVotes.left(0) <= state().durableBatch()) {
             long slot = ownVotes.removeFirst();
-            voted(node().self(), slot);
-            vote(slot, node().self());
+            voted(state().self(), slot);
+            vote(slot, state().self());
         }
     }
 
@@ -268,7 +268,7 @@ final class Leading extends Phase {
 
     private void voted(PeerId voter, long slot) {
         Peer peer = peers.get(voter);
-        peer.votedAt = node().now();
+        peer.votedAt = state().now();
         peer.votedTo = Math.max(peer.votedTo, slot);
         witnesses.stored(voter, slot);
     }
@@ -295,10 +295,10 @@ final class Leading extends Phase {
      * process was paused for longer than that.
      */
     boolean hasLostQuorum(long sinceLastTickNanos) {
-        if (node().isSoleVoter()) {
+        if (state().isSoleVoter()) {
             return false;
         }
-        long timeout = node().electionTimeoutNanos();
+        long timeout = state().electionTimeoutNanos();
         return sinceLastTickNanos > timeout || !peers.isQuorumHeard(timeout);
     }
 
@@ -308,29 +308,29 @@ final class Leading extends Phase {
      * apply anything more. A new phase 1 collects the votes for them.
      */
     boolean isStuck() {
-        long now = node().now();
-        if (node().chosen() > chosenBefore || node().chosen() >= promises.chosen()) {
-            chosenBefore = node().chosen();
+        long now = state().now();
+        if (state().chosen() > chosenBefore || state().chosen() >= promises.chosen()) {
+            chosenBefore = state().chosen();
             lastProgressAt = now;
         }
-        return now - lastProgressAt >= 2 * node().electionTimeoutNanos();
+        return now - lastProgressAt >= 2 * state().electionTimeoutNanos();
     }
 
     private void heard(PeerId from, long chosenThere) {
         peers.get(from).chosen = chosenThere;
-        peers.get(from).heardAt = node().now();
+        peers.get(from).heardAt = state().now();
         learner.knownAt(from, chosenThere);
     }
 
     void tick() {
-        if (node().now() >= heartbeatAt) {
-            heartbeatAt = node().now() + node().heartbeatNanos();
+        if (state().now() >= heartbeatAt) {
+            heartbeatAt = state().now() + state().heartbeatNanos();
             reads.heartbeat();
-            node().otherVoters().forEach(retransmission::repeat);
+            state().otherVoters().forEach(retransmission::repeat);
             informWitnesses();
-            handOver.tick();
+            transfer.tick();
             if (!undecidable.isEmpty() || !hasPromises()) {
-                requestPromises(node().otherVoters());
+                requestPromises(state().otherVoters());
             }
             members.tick();
         }
@@ -343,7 +343,7 @@ final class Leading extends Phase {
     void requestPromises(Collection<PeerId> voters) {
         for (PeerId voter : voters) {
             if (!promises.from().contains(voter)) {
-                node().send(voter, new Message.Prepare(ballot(), promises.missingFrom(voter)));
+                state().send(voter, new Message.Prepare(ballot(), promises.missingFrom(voter)));
             }
         }
     }
@@ -354,7 +354,7 @@ final class Leading extends Phase {
             return;
         }
         heard(from, reply.chosen());
-        if (reply.chosen() + node().options().slotsMax() < node().chosen()) {
+        if (reply.chosen() + state().options().slotsMax() < state().chosen()) {
             // A voter that is this far behind may not vote. It learns the values as fast as it can store them.
             witnesses.stored(from, reply.chosen());
         }
@@ -404,11 +404,11 @@ final class Leading extends Phase {
         }
         if (open.isEmpty()) {
             replication.sendChosen();
-            if (!node().isVoter() && node().membership().change().isEmpty()) {
-                handOver.leave();
+            if (!state().isVoter() && state().membership().change().isEmpty()) {
+                transfer.leave();
             }
             if (hasAuthority()) {
-                handOver.tellSuccessor();
+                transfer.tellSuccessor();
             }
         }
     }
@@ -419,12 +419,12 @@ final class Leading extends Phase {
      * other voters, with whom an earlier leader has continued.
      */
     private boolean hasAuthority() {
-        return hasPromises() && node().chosen() >= Math.max(promises.last(), promises.chosen());
+        return hasPromises() && state().chosen() >= Math.max(promises.last(), promises.chosen());
     }
 
     /** Returns whether enough voters of the next slots have promised. */
     private boolean hasPromises() {
-        return node().quorums().areSatisfiedBy(promises);
+        return state().quorums().areSatisfiedBy(promises);
     }
 
     /**

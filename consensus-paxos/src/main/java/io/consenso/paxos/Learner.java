@@ -38,7 +38,7 @@ import java.util.TreeSet;
  * request.
  */
 final class Learner {
-    private final Node node;
+    private final PaxosState state;
     /** Chosen slots above the first slot that is not known to be chosen. */
     private final TreeSet<Long> ahead = new TreeSet<>();
 
@@ -77,17 +77,17 @@ final class Learner {
         long upTo;
     }
 
-    Learner(Node node) {
-        this.node = node;
-        window = new LearnWindow(node.options());
-        pace = new CatchUpPace(node.now());
+    Learner(PaxosState state) {
+        this.state = state;
+        window = new LearnWindow(state.options());
+        pace = new CatchUpPace(state.now());
         askAt = Long.MAX_VALUE;
-        progressAt = node.now();
+        progressAt = state.now();
     }
 
     /** Returns whether the slot is chosen and this replica has its value. */
     boolean knows(long slot) {
-        return slot <= node.chosen() || isAhead(slot);
+        return slot <= state.chosen() || isAhead(slot);
     }
 
     /** Most of the time the set is empty. Then no slot number needs to be boxed. */
@@ -97,9 +97,9 @@ final class Learner {
 
     /** Records that the value of the record in the slot is chosen. */
     void chosen(long slot) {
-        if (slot == node.chosen() + 1) {
+        if (slot == state.chosen() + 1) {
             advanceFrom(slot);
-        } else if (slot > node.chosen()) {
+        } else if (slot > state.chosen()) {
             ahead.add(slot);
             advance();
         }
@@ -127,13 +127,13 @@ final class Learner {
      * last slot that they have compacted, and a replica with a full disk could not fetch their snapshot.
      */
     void storeIfIdle() {
-        if (node.now() - progressAt >= node.heartbeatNanos() && node.storedChosen() < node.chosen() - 1) {
-            node.storeChosen();
+        if (state.now() - progressAt >= state.heartbeatNanos() && state.storedChosen() < state.chosen() - 1) {
+            state.storeChosen();
         }
     }
 
     private void advance() {
-        advanceFrom(node.chosen());
+        advanceFrom(state.chosen());
     }
 
     /** Raises the last chosen slot to this one, and over all chosen slots that follow it. */
@@ -145,20 +145,20 @@ final class Learner {
         while (!ahead.isEmpty() && ahead.first() <= slot) {
             ahead.pollFirst();
         }
-        if (slot > node.chosen()) {
-            node.setChosen(slot);
+        if (slot > state.chosen()) {
+            state.setChosen(slot);
             moved();
         }
     }
 
     private boolean isChosen(long slot) {
-        return (slot <= watermark && node.records().ballotAt(slot) == watermarkBallot) || isAhead(slot);
+        return (slot <= watermark && state.records().ballotAt(slot) == watermarkBallot) || isAhead(slot);
     }
 
     /** Restarts the timers after progress. The next missing slot gets a wait of its own. */
     private void moved() {
-        progressAt = node.now();
-        if (fetch.isPresent() && fetch.get().meta().index() <= node.chosen()) {
+        progressAt = state.now();
+        if (fetch.isPresent() && fetch.get().meta().index() <= state.chosen()) {
             fetch = Optional.empty();
         }
         if (asked.isEmpty()) {
@@ -175,7 +175,7 @@ final class Learner {
     void knownAt(PeerId peer, long upTo) {
         if (upTo > knownAt(peer)) {
             known(peer).upTo = upTo;
-            chosenElsewhere = node.isWitness(peer) ? chosenElsewhere : Math.max(chosenElsewhere, upTo);
+            chosenElsewhere = state.isWitness(peer) ? chosenElsewhere : Math.max(chosenElsewhere, upTo);
         }
     }
 
@@ -201,7 +201,7 @@ final class Learner {
     void disconnected(PeerId peer) {
         if (isAsked(peer)) {
             asked = Optional.empty();
-            askAt = node.now();
+            askAt = state.now();
         }
     }
 
@@ -218,7 +218,7 @@ final class Learner {
         if (isStoring()) {
             return;
         }
-        if (chosenElsewhere <= node.chosen()) {
+        if (chosenElsewhere <= state.chosen()) {
             if (asked.isPresent()) {
                 asked = Optional.empty();
             }
@@ -226,10 +226,10 @@ final class Learner {
             return;
         }
         if (asked.isEmpty() && askAt == Long.MAX_VALUE) {
-            askAt = hasOutdatedRecord() || isUrgent ? node.now() : node.now() + node.electionTimeoutNanos() / 32;
+            askAt = hasOutdatedRecord() || isUrgent ? state.now() : state.now() + state.electionTimeoutNanos() / 32;
         }
-        if (askAt <= node.now()) {
-            if (isPaced() && !pace.tryBeginStep(chosenElsewhere, node.now())) {
+        if (askAt <= state.now()) {
+            if (isPaced() && !pace.tryBeginStep(chosenElsewhere, state.now())) {
                 askAt = pace.nextStepAtNanos();
                 return;
             }
@@ -243,11 +243,11 @@ final class Learner {
 
     /** A witness is not paced, because it cannot know how many bytes the peer reads for it. */
     private boolean isPaced() {
-        return !node.isVoter() && !receivesNoCommands;
+        return !state.isVoter() && !receivesNoCommands;
     }
 
     private boolean isStoring() {
-        return learnedBatch > node.durableBatch();
+        return learnedBatch > state.durableBatch();
     }
 
     /**
@@ -255,14 +255,14 @@ final class Learner {
      * never confirm such a record.
      */
     private boolean hasOutdatedRecord() {
-        long ballot = node.records().ballotAt(node.chosen() + 1);
+        long ballot = state.records().ballotAt(state.chosen() + 1);
         return ballot != Ballot.ZERO && ballot != watermarkBallot;
     }
 
     private long highestKnown() {
         long highest = 0;
         for (Map.Entry<PeerId, Known> there : chosenAt.entrySet()) {
-            if (there.getValue().upTo > highest && !node.isWitness(there.getKey())) {
+            if (there.getValue().upTo > highest && !state.isWitness(there.getKey())) {
                 highest = there.getValue().upTo;
             }
         }
@@ -271,13 +271,13 @@ final class Learner {
 
     private void ask() {
         PeerId peer = nextPeerToAsk();
-        long first = node.chosen() + 1;
-        long last = Math.min(knownAt(peer), first + 2L * node.options().slotsMax() - 1);
+        long first = state.chosen() + 1;
+        long last = Math.min(knownAt(peer), first + 2L * state.options().slotsMax() - 1);
         long bytesMax = isPaced() ? Math.min(window.bytes(), pace.leftBytes()) : window.bytes();
-        node.send(peer, new LearnRequest(first, last, runs(first, last), bytesMax));
-        window.asked(node.now());
+        state.send(peer, new LearnRequest(first, last, runs(first, last), bytesMax));
+        window.asked(state.now());
         asked = Optional.of(peer);
-        askAt = node.now() + window.timeoutNanos();
+        askAt = state.now() + window.timeoutNanos();
     }
 
     /**
@@ -290,7 +290,7 @@ final class Learner {
             turns++;
         }
         List<PeerId> knowing = chosenAt.entrySet().stream()
-                .filter(peer -> peer.getValue().upTo > node.chosen() && !node.isWitness(peer.getKey()))
+                .filter(peer -> peer.getValue().upTo > state.chosen() && !state.isWitness(peer.getKey()))
                 .map(Map.Entry::getKey)
                 .sorted(Comparator.comparing((PeerId peer) -> leader.equals(Optional.of(peer)))
                         .thenComparing(Comparator.naturalOrder()))
@@ -301,7 +301,7 @@ final class Learner {
     private List<Run> runs(long first, long last) {
         List<Run> runs = new ArrayList<>();
         for (long slot = first; slot <= last; slot++) {
-            long ballot = node.records().ballotAt(slot);
+            long ballot = state.records().ballotAt(slot);
             if (ballot != Ballot.ZERO) {
                 add(runs, slot, ballot);
             }
@@ -318,7 +318,7 @@ final class Learner {
             heard(from, reply.chosen());
         } else {
             if (isAsked(from)) {
-                window.answered(node.now());
+                window.answered(state.now());
             }
             answered(from, reply.chosen());
         }
@@ -327,8 +327,8 @@ final class Learner {
                 .mapToLong(Entry::size)
                 .sum());
         for (Run run : reply.same()) {
-            for (long slot = Math.max(run.first(), node.chosen() + 1); slot <= run.last(); slot++) {
-                if (node.records().ballotAt(slot) == run.ballot()) {
+            for (long slot = Math.max(run.first(), state.chosen() + 1); slot <= run.last(); slot++) {
+                if (state.records().ballotAt(slot) == run.ballot()) {
                     ahead.add(slot);
                 }
             }
@@ -338,9 +338,9 @@ final class Learner {
             pace.transferred(reply.entries());
         }
         reply.entries().forEach(this::learn);
-        long before = node.chosen();
+        long before = state.chosen();
         advance();
-        isUrgent = node.chosen() > before;
+        isUrgent = state.chosen() > before;
         if (isUrgent) {
             // A peer still has the entries, so the snapshot is not needed.
             fetch = Optional.empty();
@@ -356,12 +356,12 @@ final class Learner {
         if (knows(slot)) {
             return;
         }
-        long voted = node.records().votedAt(slot);
-        if (voted < entry.epoch() || node.records().isFaulty(slot)) {
-            node.records().put(new Entry(slot, Math.max(voted, entry.epoch()), entry.kind(), entry.payload()));
-            learnedBatch = node.nextBatch();
+        long voted = state.records().votedAt(slot);
+        if (voted < entry.epoch() || state.records().isFaulty(slot)) {
+            state.records().put(new Entry(slot, Math.max(voted, entry.epoch()), entry.kind(), entry.payload()));
+            learnedBatch = state.nextBatch();
             // A replica with a record of a ballot must have promised this ballot.
-            node.promise(Math.max(node.promised(), entry.epoch()));
+            state.promise(Math.max(state.promised(), entry.epoch()));
         } else if (!tryCompare(entry)) {
             uncompared.add(entry);
         }
@@ -371,13 +371,13 @@ final class Learner {
     /** Checks that the record of a later ballot has the chosen value. Returns false while the record is being read. */
     private boolean tryCompare(Entry entry) {
         long slot = entry.index();
-        if (slot <= node.records().floor().index()) {
+        if (slot <= state.records().floor().index()) {
             return true;
         }
-        if (node.records().load(slot, 1) <= slot) {
+        if (state.records().load(slot, 1) <= slot) {
             return false;
         }
-        Entry held = node.records().at(slot).orElseThrow();
+        Entry held = state.records().at(slot).orElseThrow();
         Entry sent = held.kind() == Entry.Kind.OMITTED ? entry.forWitness() : entry;
         InvariantViolation.check(
                 held.kind() == sent.kind() && held.payload().equals(sent.payload()),
@@ -398,8 +398,8 @@ final class Learner {
         known(from).upTo = chosenThere;
         chosenElsewhere = highestKnown();
         if (isAsked(from)) {
-            progressAt = node.now();
-            askAt = node.now() + window.timeoutNanos();
+            progressAt = state.now();
+            askAt = state.now() + window.timeoutNanos();
         }
     }
 
@@ -415,11 +415,11 @@ final class Learner {
     void onSnapshotOffer(PeerId from, SnapshotOffer offer) {
         answered(from, offer.chosen());
         boolean isSource = fetch.isEmpty() || fetch.get().from().equals(from);
-        if (isSource && offer.meta().index() > node.chosen()) {
+        if (isSource && offer.meta().index() > state.chosen()) {
             fetch = Optional.of(new Fetch(from, offer.meta()));
         }
         // Ask again later: another peer may have the entries, or this one may have a newer snapshot.
-        askAt = node.now() + node.electionTimeoutNanos();
+        askAt = state.now() + state.electionTimeoutNanos();
     }
 
     /**
@@ -431,31 +431,31 @@ final class Learner {
             fetch = Optional.empty();
             asked = Optional.empty();
             // The same peer may be next, and offer the same snapshot.
-            askAt = Math.max(node.now(), askAfterFailureAt);
-            askAfterFailureAt = askAt + node.heartbeatNanos();
+            askAt = Math.max(state.now(), askAfterFailureAt);
+            askAfterFailureAt = askAt + state.heartbeatNanos();
         }
     }
 
     void taken(SnapshotMeta meta, long compactTo) {
         InvariantViolation.check(
-                meta.index() <= node.chosen(),
-                "a snapshot ends at " + meta.index() + ", but the last chosen slot is " + node.chosen());
-        node.hasSnapshot(meta);
+                meta.index() <= state.chosen(),
+                "a snapshot ends at " + meta.index() + ", but the last chosen slot is " + state.chosen());
+        state.hasSnapshot(meta);
         long index = Math.min(compactTo, meta.index());
-        if (index > node.records().floor().index()) {
-            node.records().compactTo(new LogPosition(index, node.records().ballotAt(index)));
+        if (index > state.records().floor().index()) {
+            state.records().compactTo(new LogPosition(index, state.records().ballotAt(index)));
         }
     }
 
     /** Installs a fetched snapshot. Keeps the records above it, because they are votes. */
     void installed(SnapshotMeta meta) {
-        node.hasSnapshot(meta);
-        if (meta.index() > node.chosen()) {
-            node.records().compactTo(meta.position());
-            node.setMembership(meta.membership());
-            node.setChosen(meta.index());
+        state.hasSnapshot(meta);
+        if (meta.index() > state.chosen()) {
+            state.records().compactTo(meta.position());
+            state.setMembership(meta.membership());
+            state.setChosen(meta.index());
             ahead.headSet(meta.index(), true).clear();
-            node.promise(Math.max(node.promised(), meta.epoch()));
+            state.promise(Math.max(state.promised(), meta.epoch()));
             moved();
             advance();
         }
@@ -468,25 +468,25 @@ final class Learner {
      */
     void onLearnRequest(PeerId from, LearnRequest request) {
         unanswered.remove(from);
-        if (node.isWitness(node.self())) {
+        if (state.isWitness(state.self())) {
             return;
         }
-        boolean isWitness = node.isWitness(from);
-        long told = isWitness ? Math.min(request.last(), node.chosen()) : node.chosen();
-        long floor = node.records().floor().index();
-        long last = Math.min(request.last(), node.chosen());
+        boolean isWitness = state.isWitness(from);
+        long told = isWitness ? Math.min(request.last(), state.chosen()) : state.chosen();
+        long floor = state.records().floor().index();
+        long last = Math.min(request.last(), state.chosen());
         // The ballot of the floor is known, so a peer that has this record needs no snapshot.
         List<Run> same = request.first() < floor ? List.of() : same(request, last);
         long lacking = firstLacking(request, same);
         if (lacking <= floor) {
-            SnapshotMeta meta = node.snapshot()
+            SnapshotMeta meta = state.snapshot()
                     .orElseThrow(() -> new InvariantViolation("the log is compacted, but there is no snapshot"));
-            node.send(from, new SnapshotOffer(told, meta));
+            state.send(from, new SnapshotOffer(told, meta));
             return;
         }
         List<Entry> entries = new ArrayList<>();
         long budget = Math.max(request.bytesMax(), 1);
-        long loaded = lacking > last ? last : Math.min(last, node.records().load(lacking, budget) - 1);
+        long loaded = lacking > last ? last : Math.min(last, state.records().load(lacking, budget) - 1);
         if (lacking <= last && loaded < lacking) {
             unanswered.put(from, request);
             return;
@@ -499,11 +499,11 @@ final class Learner {
         addEntries(entries, next, loaded, budget);
         List<Entry> sent = isWitness ? entries.stream().map(Entry::forWitness).toList() : entries;
         Iterator<List<Entry>> messages =
-                EntryLists.split(sent, node.options().entriesBytesMax()).iterator();
+                EntryLists.split(sent, state.options().entriesBytesMax()).iterator();
         List<Run> sameLeft = same;
         while (messages.hasNext()) {
             List<Entry> message = messages.next();
-            node.send(from, new LearnReply(told, sameLeft, message, messages.hasNext()));
+            state.send(from, new LearnReply(told, sameLeft, message, messages.hasNext()));
             sameLeft = List.of();
         }
     }
@@ -526,7 +526,7 @@ final class Learner {
             return budget;
         }
         long left = budget;
-        for (Entry entry : node.records().entries(first, last, budget)) {
+        for (Entry entry : state.records().entries(first, last, budget)) {
             entries.add(entry);
             left -= entry.size();
         }
@@ -542,7 +542,7 @@ final class Learner {
         long next = request.first();
         for (Run run : request.have()) {
             for (long slot = Math.max(run.first(), next); slot <= Math.min(run.last(), last); slot++) {
-                if (node.records().ballotAt(slot) == run.ballot()) {
+                if (state.records().ballotAt(slot) == run.ballot()) {
                     add(same, slot, run.ballot());
                 }
                 next = slot + 1;

@@ -40,7 +40,7 @@ final class MembershipProposer {
     /** The version of the library that knows members above {@link Ballot#EARLY_MEMBERS_MAX}. */
     private static final int LATE_MEMBERS_VERSION = 3;
 
-    private final Node node;
+    private final PaxosState state;
     private final Learner learner;
     private final Promises promises;
     private final Peers peers;
@@ -59,8 +59,8 @@ final class MembershipProposer {
 
     private long askedAt;
 
-    MembershipProposer(Node node, Learner learner, Promises promises, Peers peers, Leading leader) {
-        this.node = node;
+    MembershipProposer(PaxosState state, Learner learner, Promises promises, Peers peers, Leading leader) {
+        this.state = state;
         this.learner = learner;
         this.promises = promises;
         this.peers = peers;
@@ -79,7 +79,7 @@ final class MembershipProposer {
 
     /** Proposes the next step if its conditions are met, and if the previous one is chosen. */
     void proceed() {
-        Optional<Change> change = node.membership().change();
+        Optional<Change> change = state.membership().change();
         if (change.isEmpty() && requested.isEmpty()) {
             return;
         }
@@ -99,19 +99,19 @@ final class MembershipProposer {
 
     /** Returns whether a step is proposed but not chosen, by this leader or an earlier one. */
     private boolean isStepOpen() {
-        return node.records().hasMembershipAfter(node.chosen());
+        return state.records().hasMembershipAfter(state.chosen());
     }
 
     private void begin(Membership wanted) {
-        if (MembershipChange.refusal(node.membership(), wanted).isEmpty() && fits(wanted)) {
+        if (MembershipChange.refusal(state.membership(), wanted).isEmpty() && fits(wanted)) {
             hasCaughtUp = false;
-            propose(MembershipChange.begin(node.membership(), wanted, leader.nextSlot()));
+            propose(MembershipChange.begin(state.membership(), wanted, leader.nextSlot()));
         }
     }
 
     private boolean fits(Membership wanted) {
-        return Quorums.fit(wanted, node.options())
-                && numberRefusal(node.membership(), wanted, Integer.MAX_VALUE).isEmpty();
+        return Quorums.fit(wanted, state.options())
+                && numberRefusal(state.membership(), wanted, Integer.MAX_VALUE).isEmpty();
     }
 
     /**
@@ -135,12 +135,12 @@ final class MembershipProposer {
     }
 
     private void propose(Membership step) {
-        leader.proposeNext(Entry.Kind.MEMBERSHIP, MembershipCodec.encode(node.membership(), step));
+        leader.proposeNext(Entry.Kind.MEMBERSHIP, MembershipCodec.encode(state.membership(), step));
     }
 
     private void decide(Change change) {
         Set<PeerId> added = new HashSet<>(change.voters());
-        added.removeAll(node.membership().voters());
+        added.removeAll(state.membership().voters());
         if (!hasCaughtUp) {
             hasCaughtUp = haveCaughtUp(added);
             isTicked |= hasCaughtUp;
@@ -152,10 +152,10 @@ final class MembershipProposer {
             leader.requestPromises(change.voters());
         }
         Set<PeerId> ready = new HashSet<>(promises.from());
-        ready.removeIf(peer -> !peer.equals(node.self()) && !peers.isHeard(peer, node.electionTimeoutNanos() / 2));
-        Quorums next = Quorums.of(change.voters(), node.options());
+        ready.removeIf(peer -> !peer.equals(state.self()) && !peers.isHeard(peer, state.electionTimeoutNanos() / 2));
+        Quorums next = Quorums.of(change.voters(), state.options());
         if (ready.containsAll(added) && next.isQ1(ready) && next.isQ2(ready) && leader.mayProposeNext()) {
-            propose(MembershipChange.decide(node.membership(), leader.nextSlot()));
+            propose(MembershipChange.decide(state.membership(), leader.nextSlot()));
         }
     }
 
@@ -170,23 +170,23 @@ final class MembershipProposer {
         if (known < target) {
             return false;
         }
-        boolean isQuick = target > 0 && node.now() - targetAt <= 2 * node.electionTimeoutNanos();
-        target = node.chosen();
-        targetAt = node.now();
+        boolean isQuick = target > 0 && state.now() - targetAt <= 2 * state.electionTimeoutNanos();
+        target = state.chosen();
+        targetAt = state.now();
         return isQuick || known >= target;
     }
 
     /** Returns the last slot up to which the voter knows the chosen values. The leader may be a new voter itself. */
     private long knownAt(PeerId voter) {
-        if (node.isWitness(voter)
+        if (state.isWitness(voter)
                 && learner.knownAt(voter) >= leader.witnesses().watermarkFor(voter)) {
-            return node.chosen();
+            return state.chosen();
         }
-        return voter.equals(node.self()) ? node.chosen() : learner.knownAt(voter);
+        return voter.equals(state.self()) ? state.chosen() : learner.knownAt(voter);
     }
 
     private void complete() {
-        long last = node.configurations().lastOfOldVoters();
+        long last = state.configurations().lastOfOldVoters();
         // The first no-op of the new voters tells them that all earlier slots are chosen.
         while (leader.nextSlot() <= last + 1 && leader.mayProposeNext()) {
             leader.proposeNext(Entry.Kind.NOOP, Bytes.EMPTY);
@@ -196,10 +196,10 @@ final class MembershipProposer {
         }
         if (askedAfter != last) {
             askedAfter = last;
-            askedAt = node.now();
+            askedAt = state.now();
         }
         if (isKnownToNewVoters(last)) {
-            propose(MembershipChange.complete(node.membership(), leader.nextSlot()));
+            propose(MembershipChange.complete(state.membership(), leader.nextSlot()));
         } else if (isTicked && leader.isIdle()) {
             // A vote also reports what the voter durably knows.
             leader.proposeNext(Entry.Kind.NOOP, Bytes.EMPTY);
@@ -212,28 +212,28 @@ final class MembershipProposer {
      * data that have failed, and not for all of them.
      */
     private boolean isKnownToNewVoters(long last) {
-        Quorums next = node.quorumsAt(last + 1);
-        if (next.reachedAgainstElections(voter -> node.isWitness(voter) ? 0 : durablyKnownAt(voter)) >= last) {
+        Quorums next = state.quorumsAt(last + 1);
+        if (next.reachedAgainstElections(voter -> state.isWitness(voter) ? 0 : durablyKnownAt(voter)) >= last) {
             return true;
         }
         List<PeerId> withData =
-                next.voters().stream().filter(voter -> !node.isWitness(voter)).toList();
+                next.voters().stream().filter(voter -> !state.isWitness(voter)).toList();
         return next.reachedAgainstElections(this::durablyKnownAt) >= last
                 && withData.stream().anyMatch(voter -> durablyKnownAt(voter) >= last)
                 && withData.stream().allMatch(voter -> durablyKnownAt(voter) >= last || hasFailed(voter));
     }
 
     private boolean hasFailed(PeerId voter) {
-        if (node.now() - askedAt < node.electionTimeoutNanos()) {
+        if (state.now() - askedAt < state.electionTimeoutNanos()) {
             // As a learner, it has had no proposal to vote for.
             return false;
         }
-        return !peers.hasVoted(voter, node.electionTimeoutNanos());
+        return !peers.hasVoted(voter, state.electionTimeoutNanos());
     }
 
     private long durablyKnownAt(PeerId voter) {
-        if (voter.equals(node.self())) {
-            return node.isTransitionDurable() ? node.chosen() : 0;
+        if (voter.equals(state.self())) {
+            return state.isTransitionDurable() ? state.chosen() : 0;
         }
         return peers.get(voter).durablyKnown;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds the proposals of one leader that are not chosen yet, with their votes. */
 final class OpenProposals {
-    private final Node node;
+    private final PaxosState state;
     private final SlotMap<Proposed> open = new SlotMap<>();
     private long bytes;
 
@@ -24,8 +24,8 @@ final class OpenProposals {
         }
     }
 
-    OpenProposals(Node node) {
-        this.node = node;
+    OpenProposals(PaxosState state) {
+        this.state = state;
     }
 
     boolean isEmpty() {
@@ -57,8 +57,8 @@ final class OpenProposals {
                 entry.index(),
                 new Proposed(
                         entry,
-                        node.now(),
-                        new ArrayList<>(node.quorumsAt(entry.index()).write())));
+                        state.now(),
+                        new ArrayList<>(state.quorumsAt(entry.index()).write())));
         bytes += entry.size();
     }
 
@@ -69,7 +69,7 @@ final class OpenProposals {
             return false;
         }
         proposed.accepted(voter);
-        if (!node.quorumsAt(slot).isQ2(proposed.votes())) {
+        if (!state.quorumsAt(slot).isQ2(proposed.votes())) {
             return false;
         }
         open.remove(slot);
@@ -79,7 +79,7 @@ final class OpenProposals {
 
     /** Removes proposals for slots that are now known to be chosen. Their votes need no counting. */
     void removeChosen() {
-        for (long slot = open.slotAfter(0); slot != 0 && slot <= node.chosen(); slot = open.slotAfter(slot)) {
+        for (long slot = open.slotAfter(0); slot != 0 && slot <= state.chosen(); slot = open.slotAfter(slot)) {
             bytes -= open.remove(slot).entry().size();
         }
     }

@@ -36,7 +36,7 @@ import java.util.Set;
  *       followers take that proposal for chosen. A snapshot has no ballots to compare, so it always ends the leadership
  *       ({@code PaxosEngine.stepDownOnHigherPromise}).
  *   <li>The stored watermark is written with or after the records that it covers. Otherwise a record that lost would
- *       count as chosen after a restart ({@code Node.drainWrite}).
+ *       count as chosen after a restart ({@code PaxosState.drainWrite}).
  *   <li>Learning never lowers the ballot of a record, because a later Q1 may need it as evidence ({@code
  *       Learner.learn}).
  *   <li>An acceptor reports an unreadable vote as damaged, and does not omit it. Its promise does not count for this
@@ -48,7 +48,7 @@ import java.util.Set;
  * </ul>
  */
 final class PaxosEngine implements Engine<Message> {
-    private final Node node;
+    private final PaxosState state;
     private final Learner learner;
     private final Acceptor acceptor;
     private final Proposer proposer;
@@ -60,29 +60,29 @@ final class PaxosEngine implements Engine<Message> {
     private Progress progress;
     private Membership members;
 
-    PaxosEngine(Node node) {
-        this.node = node;
-        learner = new Learner(node);
-        acceptor = new Acceptor(node, learner);
-        proposer = new Proposer(node, learner, acceptor);
-        quorumReads = new QuorumReads(node, learner);
+    PaxosEngine(PaxosState state) {
+        this.state = state;
+        learner = new Learner(state);
+        acceptor = new Acceptor(state, learner);
+        proposer = new Proposer(state, learner, acceptor);
+        quorumReads = new QuorumReads(state, learner);
         progress = newProgress();
-        members = node.membership();
+        members = state.membership();
     }
 
     @Override
     public void tick(long nowNanos) {
-        long before = node.now();
-        node.setNow(nowNanos);
+        long before = state.now();
+        state.setNow(nowNanos);
         quorumReads.tick();
-        proposer.tick(node.now() - before);
+        proposer.tick(state.now() - before);
     }
 
     @Override
     public void receive(PeerId from, Message message) {
         // The sender may be a member that this replica does not know yet, so all senders are accepted.
         boolean isUnchecked = !renumbered.isEmpty() && renumbered.contains(from) && message.countsInQuorum();
-        if (!from.equals(node.self()) && !isUnchecked) {
+        if (!from.equals(state.self()) && !isUnchecked) {
             dispatch(from, message);
             proceed();
         }
@@ -127,13 +127,13 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     private void follow(PeerId from, FromLeader message) {
-        if (!node.configurations().isOwner(from, message.ballot())
+        if (!state.configurations().isOwner(from, message.ballot())
                 || !acceptor.admits(from, message)
                 || acceptor.isLeased(from, message)) {
             return;
         }
-        if (message.ballot() > node.promised()) {
-            stepDownOnHigherPromise(() -> node.promise(message.ballot()));
+        if (message.ballot() > state.promised()) {
+            stepDownOnHigherPromise(() -> state.promise(message.ballot()));
         }
         proposer.onLeaderContact(from);
         if (message instanceof Message.Accept accept) {
@@ -150,7 +150,7 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     private void prepare(PeerId from, Message.Prepare prepare) {
-        if (!node.configurations().isOwner(from, prepare.ballot())
+        if (!state.configurations().isOwner(from, prepare.ballot())
                 || !acceptor.admits(from, prepare)
                 || acceptor.isLeased(from, prepare)) {
             return;
@@ -161,9 +161,9 @@ final class PaxosEngine implements Engine<Message> {
 
     /** Runs a change. If it raises the promised ballot, ends the current ballot of the proposer. */
     private void stepDownOnHigherPromise(Runnable change) {
-        long before = node.promised();
+        long before = state.promised();
         change.run();
-        if (node.promised() > before) {
+        if (state.promised() > before) {
             proposer.onHigherPromise();
         }
     }
@@ -175,7 +175,7 @@ final class PaxosEngine implements Engine<Message> {
 
     @Override
     public void read(long readId) {
-        if (node.options().quorumReads()) {
+        if (state.options().quorumReads()) {
             quorumReads.add(readId);
         } else {
             proposer.phase().read(readId);
@@ -184,7 +184,7 @@ final class PaxosEngine implements Engine<Message> {
 
     @Override
     public void readByLease(long readId) {
-        if (!node.options().quorumReads() && proposer.phase() instanceof Leading leading) {
+        if (!state.options().quorumReads() && proposer.phase() instanceof Leading leading) {
             leading.readByLease(readId);
         } else {
             read(readId);
@@ -194,14 +194,14 @@ final class PaxosEngine implements Engine<Message> {
     @Override
     public void transferLeadership(PeerId to) {
         if (proposer.phase() instanceof Leading leading) {
-            leading.handOver().transferTo(to);
+            leading.transfer().transferTo(to);
         }
     }
 
     @Override
     public void resign() {
         if (proposer.phase() instanceof Leading leading) {
-            leading.handOver().resign();
+            leading.transfer().resign();
         }
     }
 
@@ -238,9 +238,9 @@ final class PaxosEngine implements Engine<Message> {
     @Override
     public void committedElsewhere(LogPosition position) {
         if (!(proposer.phase() instanceof Leading)
-                && position.index() > node.chosen()
+                && position.index() > state.chosen()
                 && position.epoch() != Ballot.ZERO
-                && node.records().ballotAt(position.index()) == position.epoch()) {
+                && state.records().ballotAt(position.index()) == position.epoch()) {
             learner.chosen(position.index());
             proceed();
         }
@@ -248,7 +248,7 @@ final class PaxosEngine implements Engine<Message> {
 
     @Override
     public void persisted(long batch) {
-        node.persisted(batch);
+        state.persisted(batch);
         proposer.phase().persisted();
         proceed();
     }
@@ -270,7 +270,7 @@ final class PaxosEngine implements Engine<Message> {
 
     @Override
     public void snapshotInstalled(SnapshotMeta meta) {
-        if (meta.index() > node.chosen()) {
+        if (meta.index() > state.chosen()) {
             proposer.beforeSnapshotInstall();
         }
         stepDownOnHigherPromise(() -> learner.installed(meta));
@@ -279,18 +279,18 @@ final class PaxosEngine implements Engine<Message> {
 
     @SuppressWarnings("ReferenceEquality") // Runs for every message. An equal copy only costs a comparison.
     private void proceed() {
-        if (members != node.membership()) {
+        if (members != state.membership()) {
             Membership before = members;
-            members = node.membership();
+            members = state.membership();
             Set<PeerId> peers = new HashSet<>(before.members().keySet());
             peers.addAll(members.members().keySet());
-            peers.remove(node.self());
+            peers.remove(state.self());
             peers.removeIf(peer -> number(peer, before) == number(peer, members));
             peers.forEach(this::forgetMember);
             if (!peers.isEmpty()) {
                 quorumReads.restart();
             }
-            if (members.contains(node.self()) && number(node.self(), before) != number(node.self(), members)) {
+            if (members.contains(state.self()) && number(state.self(), before) != number(state.self(), members)) {
                 proposer.onNameReused();
             }
         }
@@ -321,12 +321,12 @@ final class PaxosEngine implements Engine<Message> {
         proposer.phase().beforePoll();
         learner.beforePoll();
         quorumReads.beforePoll();
-        Log.Batch persist = node.drainWrite();
+        Log.Batch persist = state.drainWrite();
         return new Ready<>(
-                node.lastBatch(),
+                state.lastBatch(),
                 persist,
-                node.outbox().takeNow(),
-                node.outbox().takeAfterPersist(),
+                state.outbox().takeNow(),
+                state.outbox().takeAfterPersist(),
                 progress(),
                 wakeAtNanos());
     }
@@ -337,7 +337,7 @@ final class PaxosEngine implements Engine<Message> {
 
     /** Returns the previous object if nothing has changed. */
     private Progress progress() {
-        if (node.outbox().hasAnswers() || progress.hasAnswers() || !isCurrent(progress)) {
+        if (state.outbox().hasAnswers() || progress.hasAnswers() || !isCurrent(progress)) {
             progress = newProgress();
         }
         return progress;
@@ -346,10 +346,10 @@ final class PaxosEngine implements Engine<Message> {
     private boolean isCurrent(Progress progress) {
         Phase phase = proposer.phase();
         return progress.role() == phase.role()
-                && progress.epoch() == node.promised()
-                && progress.commitIndex() == node.chosen()
+                && progress.epoch() == state.promised()
+                && progress.commitIndex() == state.chosen()
                 && progress.leader().equals(phase.leader())
-                && progress.membership().equals(node.membership())
+                && progress.membership().equals(state.membership())
                 && progress.fetch().equals(learner.fetch())
                 && progress.successor().equals(phase.successor());
     }
@@ -358,13 +358,13 @@ final class PaxosEngine implements Engine<Message> {
         Phase phase = proposer.phase();
         return new Progress(
                 phase.role(),
-                node.promised(),
+                state.promised(),
                 phase.leader(),
-                node.chosen(),
-                node.membership(),
-                node.outbox().takeGrants(),
-                node.outbox().takeReadsRefused(),
-                node.outbox().takeProposalsRefused(),
+                state.chosen(),
+                state.membership(),
+                state.outbox().takeGrants(),
+                state.outbox().takeReadsRefused(),
+                state.outbox().takeProposalsRefused(),
                 learner.fetch(),
                 phase.successor());
     }

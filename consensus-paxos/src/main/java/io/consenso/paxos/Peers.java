@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds what one leader knows about the other replicas, and about its own votes. */
 final class Peers {
-    private final Node node;
+    private final PaxosState state;
     private final Map<PeerId, Peer> peers = new HashMap<>();
 
     /** A write quorum of {@code heardQuorums} has answered at {@code quorumHeardAt} or later. */
@@ -54,15 +54,15 @@ final class Peers {
         }
     }
 
-    Peers(Node node) {
-        this.node = node;
+    Peers(PaxosState state) {
+        this.state = state;
     }
 
     /** Returns the state of a peer. A peer that was unknown counts as heard now. */
     Peer get(PeerId id) {
         Peer peer = peers.get(id);
         if (peer == null) {
-            peer = new Peer(node.now(), node.heartbeatNanos());
+            peer = new Peer(state.now(), state.heartbeatNanos());
             peers.put(id, peer);
         }
         return peer;
@@ -74,9 +74,9 @@ final class Peers {
      * @param inheritedTo a peer that has not answered this leader may know the slots up to here
      */
     long chosenByAll(long inheritedTo) {
-        long floor = node.records().floor().index();
-        return node.membership().members().keySet().stream()
-                .filter(id -> !id.equals(node.self()) && !node.isWitness(id))
+        long floor = state.records().floor().index();
+        return state.membership().members().keySet().stream()
+                .filter(id -> !id.equals(state.self()) && !state.isWitness(id))
                 .mapToLong(id -> contains(id) ? get(id).chosen : 0)
                 .filter(chosen -> Math.max(chosen, inheritedTo) >= floor)
                 .min()
@@ -94,11 +94,11 @@ final class Peers {
 
     /** Returns when the peer has last answered. For this replica, returns the current time. */
     long heardAt(PeerId id) {
-        return id.equals(node.self()) ? node.now() : get(id).heardAt;
+        return id.equals(state.self()) ? state.now() : get(id).heardAt;
     }
 
     boolean isHeard(PeerId id, long withinNanos) {
-        return node.now() - heardAt(id) < withinNanos;
+        return state.now() - heardAt(id) < withinNanos;
     }
 
     /**
@@ -106,15 +106,15 @@ final class Peers {
      * voters.
      */
     boolean isQuorumHeard(long withinNanos) {
-        if (node.now() - quorumHeardAt >= withinNanos || !node.quorums().equals(heardQuorums)) {
-            heardQuorums = node.quorums();
+        if (state.now() - quorumHeardAt >= withinNanos || !state.quorums().equals(heardQuorums)) {
+            heardQuorums = state.quorums();
             quorumHeardAt = heardQuorums.reachedForWrites(this::heardAt);
         }
-        return node.now() - quorumHeardAt < withinNanos;
+        return state.now() - quorumHeardAt < withinNanos;
     }
 
     /** Returns whether the voter has voted within this time. A voter whose disk hangs answers, but does not vote. */
     boolean hasVoted(PeerId voter, long withinNanos) {
-        return node.now() - get(voter).votedAt < withinNanos;
+        return state.now() - get(voter).votedAt < withinNanos;
     }
 }

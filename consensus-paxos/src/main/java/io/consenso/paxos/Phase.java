@@ -14,15 +14,15 @@ import java.util.Optional;
  * Handles the inputs of a {@link Proposer} in one phase. By default, a phase refuses proposals and reads and ignores
  * replies.
  */
-abstract sealed class Phase permits Following, Polling, Preparing, Leading {
-    private final Node node;
+abstract sealed class Phase permits Following, PreVoting, Preparing, Leading {
+    private final PaxosState state;
 
-    Phase(Node node) {
-        this.node = node;
+    Phase(PaxosState state) {
+        this.state = state;
     }
 
-    final Node node() {
-        return node;
+    final PaxosState state() {
+        return state;
     }
 
     abstract Role role();
@@ -61,11 +61,11 @@ abstract sealed class Phase permits Following, Polling, Preparing, Leading {
     void persisted() {}
 
     void propose(List<Proposal> proposals) {
-        proposals.forEach(node.outbox()::refuse);
+        proposals.forEach(state.outbox()::refuse);
     }
 
     void read(long readId) {
-        node.outbox().refuseRead(readId);
+        state.outbox().refuseRead(readId);
     }
 
     void disconnected(@SuppressWarnings("unused") PeerId peer) {}
@@ -86,6 +86,6 @@ abstract sealed class Phase permits Following, Polling, Preparing, Leading {
     void onReadIndexRefused(Message.ReadIndexRefused reply) {}
 
     void onReadIndexRequest(PeerId from, Message.ReadIndexRequest request) {
-        node.send(from, new Message.ReadIndexRefused(request.request()));
+        state.send(from, new Message.ReadIndexRefused(request.request()));
     }
 }

@@ -33,8 +33,8 @@ final class Preparing extends Phase {
      * Creates a new ballot and promises it. The requests are sent when this promise is durable. Only then does the
      * promise count.
      */
-    Preparing(Node node, Learner learner) {
-        this(node, learner, Optional.empty());
+    Preparing(PaxosState state, Learner learner) {
+        this(state, learner, Optional.empty());
     }
 
     /**
@@ -42,15 +42,15 @@ final class Preparing extends Phase {
      *
      * @param predecessor the ballot of that leader, if the group uses leases
      */
-    Preparing(Node node, Learner learner, Optional<Long> predecessor) {
-        super(node);
+    Preparing(PaxosState state, Learner learner, Optional<Long> predecessor) {
+        super(state);
         this.predecessor = predecessor;
         this.learner = learner;
-        promises = new Promises(node.newBallot(), node.chosen() + 1);
-        node.promise(promises.ballot());
-        startedAt = node.now();
+        promises = new Promises(state.newBallot(), state.chosen() + 1);
+        state.promise(promises.ballot());
+        startedAt = state.now();
         reportedAt = startedAt;
-        timeoutNanos = node.delays().timeoutNanos();
+        timeoutNanos = state.delays().timeoutNanos();
         prepare();
     }
 
@@ -58,12 +58,12 @@ final class Preparing extends Phase {
      * Requests promises. Also sends the request to voters that have already promised, to restart their election timers.
      */
     private void prepare() {
-        for (PeerId voter : node().otherVoters()) {
+        for (PeerId voter : state().otherVoters()) {
             long from = promises.missingFrom(voter);
-            node().sendPromised(voter, new Message.Prepare(promises.ballot(), from, predecessor));
+            state().sendPromised(voter, new Message.Prepare(promises.ballot(), from, predecessor));
             asked.add(voter);
         }
-        askAgainAt = node().now() + node().electionTimeoutNanos() / 4;
+        askAgainAt = state().now() + state().electionTimeoutNanos() / 4;
     }
 
     @Override
@@ -78,7 +78,7 @@ final class Preparing extends Phase {
 
     /** Returns whether this replica has waited too long for promises, or for values that it must learn. */
     boolean isStuck() {
-        return node().now() >= deadline();
+        return state().now() >= deadline();
     }
 
     private long deadline() {
@@ -93,7 +93,7 @@ final class Preparing extends Phase {
 
     void tick() {
         addOwnPromise();
-        if (node().now() < askAgainAt) {
+        if (state().now() < askAgainAt) {
             return;
         }
         if (mayDelayOthers()) {
@@ -109,7 +109,8 @@ final class Preparing extends Phase {
      * replica still becomes leader when it has caught up.
      */
     private boolean mayDelayOthers() {
-        return !hasQuorum() || (learner.fetch().isEmpty() && node().now() - startedAt < node().electionTimeoutNanos());
+        return !hasQuorum()
+                || (learner.fetch().isEmpty() && state().now() - startedAt < state().electionTimeoutNanos());
     }
 
     @Override
@@ -118,20 +119,20 @@ final class Preparing extends Phase {
     }
 
     private void addOwnPromise() {
-        if (node().isPromiseDurable()
-                && !promises.from().contains(node().self())
-                && node().records().loadAll(promises.first())) {
+        if (state().isPromiseDurable()
+                && !promises.from().contains(state().self())
+                && state().records().loadAll(promises.first())) {
             promises.complete(
-                    node().self(),
-                    node().chosen(),
-                    node().records().entries(promises.first(), Long.MAX_VALUE, Long.MAX_VALUE),
+                    state().self(),
+                    state().chosen(),
+                    state().records().entries(promises.first(), Long.MAX_VALUE, Long.MAX_VALUE),
                     faultyHere());
         }
     }
 
     private Set<Long> faultyHere() {
         Set<Long> faulty = new HashSet<>();
-        node().records().faulty(promises.first(), Long.MAX_VALUE).forEach(slots -> faulty.add(slots.first()));
+        state().records().faulty(promises.first(), Long.MAX_VALUE).forEach(slots -> faulty.add(slots.first()));
         return faulty;
     }
 
@@ -139,7 +140,7 @@ final class Preparing extends Phase {
     void onPromise(PeerId from, Message.Promise promise) {
         long missing = promises.missingFrom(from);
         if (!promises.add(from, promise) && promises.missingFrom(from) > missing) {
-            reportedAt = node().now();
+            reportedAt = state().now();
         }
         learner.knownAt(from, promise.chosen());
     }
@@ -153,14 +154,14 @@ final class Preparing extends Phase {
     /** Requests promises of further voters if this replica has learned of them. */
     @Override
     void beforePoll() {
-        if (!asked.containsAll(node().otherVoters())) {
+        if (!asked.containsAll(state().otherVoters())) {
             prepare();
         }
     }
 
     /** Returns whether a quorum that includes this replica has promised. */
     private boolean hasQuorum() {
-        return promises.from().contains(node().self()) && node().quorums().isQ1(promises.from());
+        return promises.from().contains(state().self()) && state().quorums().isQ1(promises.from());
     }
 
     /**
@@ -168,12 +169,12 @@ final class Preparing extends Phase {
      * the promises contain all commands for which witnesses have voted.
      */
     boolean isPrepared() {
-        return hasQuorum() && node().chosen() >= promises.chosen() && hasCommandsOfWitnesses();
+        return hasQuorum() && state().chosen() >= promises.chosen() && hasCommandsOfWitnesses();
     }
 
     private boolean hasCommandsOfWitnesses() {
-        return promises.omittedAfter(node().chosen()).stream()
-                .allMatch(slot -> node().quorumsAt(slot).isQ1(promises.soundAt(slot)));
+        return promises.omittedAfter(state().chosen()).stream()
+                .allMatch(slot -> state().quorumsAt(slot).isQ1(promises.soundAt(slot)));
     }
 
     Promises promises() {

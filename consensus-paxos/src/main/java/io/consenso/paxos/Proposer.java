@@ -18,7 +18,7 @@ import java.util.Optional;
 final class Proposer {
     private static final int DOUBLINGS_MAX = 4;
 
-    private final Node node;
+    private final PaxosState state;
     private final Learner learner;
     private final Acceptor acceptor;
     private Phase phase;
@@ -26,12 +26,12 @@ final class Proposer {
     private long raiseAt = Long.MIN_VALUE;
     private boolean mayLead;
 
-    Proposer(Node node, Learner learner, Acceptor acceptor) {
-        this.node = node;
+    Proposer(PaxosState state, Learner learner, Acceptor acceptor) {
+        this.state = state;
         this.learner = learner;
         this.acceptor = acceptor;
-        mayLead = node.mayLead();
-        phase = node.isSoleVoter() ? Following.withTimeout(node, 0) : Following.withElectionTimeout(node);
+        mayLead = state.mayLead();
+        phase = state.isSoleVoter() ? Following.withTimeout(state, 0) : Following.withElectionTimeout(state);
     }
 
     Phase phase() {
@@ -40,8 +40,8 @@ final class Proposer {
 
     void tick(long sinceLastTickNanos) {
         if (phase instanceof Leading leading) {
-            if (leading.hasLostQuorum(sinceLastTickNanos) || leading.handOver().isOverdue()) {
-                become(Following.withElectionTimeout(node));
+            if (leading.hasLostQuorum(sinceLastTickNanos) || leading.transfer().isOverdue()) {
+                become(Following.withElectionTimeout(state));
             } else if (leading.isStuck()) {
                 prepareAgain();
             } else {
@@ -50,7 +50,7 @@ final class Proposer {
         } else if (phase instanceof Preparing preparing) {
             if (preparing.isStuck()) {
                 // A replica that fetches a snapshot cannot lead yet. Give another replica time for an election.
-                become(learner.fetch().isPresent() ? Following.withElectionTimeout(node) : new Polling(node));
+                become(learner.fetch().isPresent() ? Following.withElectionTimeout(state) : new PreVoting(state));
             } else {
                 preparing.tick();
             }
@@ -58,8 +58,8 @@ final class Proposer {
             if (phase instanceof Following following) {
                 following.tick();
             }
-            if (node.now() >= phase.wakeAtNanos()) {
-                become(phase instanceof Polling polling ? polling.retry() : new Polling(node));
+            if (state.now() >= phase.wakeAtNanos()) {
+                become(phase instanceof PreVoting preVoting ? preVoting.retry() : new PreVoting(state));
             }
         }
         proceed();
@@ -70,11 +70,11 @@ final class Proposer {
      * one, steps down, unless the others could not elect a leader.
      */
     void blockedByDisk(long nanos) {
-        if (phase instanceof Leading leading && nanos >= node.electionTimeoutNanos()) {
-            if (nanos < 2 * node.electionTimeoutNanos()) {
-                leading.handOver().resign();
-            } else if (leading.handOver().canOthersElect()) {
-                become(Following.withElectionTimeout(node));
+        if (phase instanceof Leading leading && nanos >= state.electionTimeoutNanos()) {
+            if (nanos < 2 * state.electionTimeoutNanos()) {
+                leading.transfer().resign();
+            } else if (leading.transfer().canOthersElect()) {
+                become(Following.withElectionTimeout(state));
             }
         }
     }
@@ -82,7 +82,7 @@ final class Proposer {
     /** Stops leading. The next election timeout ends this much later. */
     void stepDownAndAbstain(long abstainNanos) {
         if (phase instanceof Leading) {
-            become(Following.withTimeout(node, abstainNanos + node.delays().timeoutNanos()));
+            become(Following.withTimeout(state, abstainNanos + state.delays().timeoutNanos()));
         }
     }
 
@@ -90,24 +90,24 @@ final class Proposer {
      * Starts phase 1 for the leader. A late request is ignored: since then, the leader has resumed and proposed more.
      */
     void onTakeOver(TakeOver request) {
-        if (node.mayLead()
-                && node.chosen() >= request.watermark()
-                && node.records().last() == request.last()) {
+        if (state.mayLead()
+                && state.chosen() >= request.watermark()
+                && state.records().last() == request.last()) {
             Optional<Long> predecessor = Optional.of(request.ballot())
-                    .filter(ballot -> node.options().leaseReads().isPresent());
-            become(new Preparing(node, learner, predecessor));
+                    .filter(ballot -> state.options().leaseReads().isPresent());
+            become(new Preparing(state, learner, predecessor));
         }
     }
 
     /** Prepares a higher ballot, or stops leading if this replica may no longer lead. */
     private void prepareAgain() {
-        become(node.mayLead() ? new Preparing(node, learner) : Following.withElectionTimeout(node));
+        become(state.mayLead() ? new Preparing(state, learner) : Following.withElectionTimeout(state));
     }
 
     /** Handles a change of the members that has made this replica a voter, or that has removed it. */
     private void checkMayLead() {
-        if (mayLead != node.mayLead()) {
-            mayLead = node.mayLead();
+        if (mayLead != state.mayLead()) {
+            mayLead = state.mayLead();
             if (!(phase instanceof Leading)) {
                 postponeElection();
             }
@@ -117,17 +117,17 @@ final class Proposer {
     /** Ends the current ballot, because another member has the name of this replica now. Its own votes do not count. */
     void onNameReused() {
         if (!(phase instanceof Following)) {
-            become(Following.withElectionTimeout(node));
+            become(Following.withElectionTimeout(state));
         }
     }
 
     /** Switches to the next phase if the current one is complete. */
     void proceed() {
         checkMayLead();
-        if (phase instanceof Polling polling && polling.isGranted()) {
-            become(new Preparing(node, learner));
+        if (phase instanceof PreVoting preVoting && preVoting.isGranted()) {
+            become(new Preparing(state, learner));
         } else if (phase instanceof Preparing preparing && preparing.isPrepared()) {
-            become(new Leading(node, learner, acceptor, preparing.promises()));
+            become(new Leading(state, learner, acceptor, preparing.promises()));
         }
     }
 
@@ -144,7 +144,7 @@ final class Proposer {
         if (phase instanceof Following following) {
             following.forgetLeader();
         } else if (phase.ballot() != Ballot.ZERO) {
-            become(Following.withElectionTimeout(node));
+            become(Following.withElectionTimeout(state));
         }
     }
 
@@ -153,13 +153,13 @@ final class Proposer {
         if (phase instanceof Following following) {
             following.restartElectionTimer();
         } else {
-            become(Following.withElectionTimeout(node));
+            become(Following.withElectionTimeout(state));
         }
     }
 
     /** Follows the leader whose ballot is promised here. */
     void onLeaderContact(PeerId leader) {
-        Following following = phase instanceof Following current ? current : Following.withElectionTimeout(node);
+        Following following = phase instanceof Following current ? current : Following.withElectionTimeout(state);
         if (following != phase) {
             become(following);
         }
@@ -168,14 +168,14 @@ final class Proposer {
     }
 
     void onPoll(PeerId from, Poll poll) {
-        node.seen(poll.ballot());
-        node.send(
+        state.seen(poll.ballot());
+        state.send(
                 from,
-                new PollReply(node.promised(), poll.attempt(), !phase.hasLiveLeaderOtherThan(from), node.chosen()));
+                new PollReply(state.promised(), poll.attempt(), !phase.hasLiveLeaderOtherThan(from), state.chosen()));
     }
 
     void onPollReply(PeerId from, PollReply reply) {
-        node.seen(reply.ballot());
+        state.seen(reply.ballot());
         learner.knownAt(from, reply.chosen());
         phase.onPollReply(from, reply);
     }
@@ -187,27 +187,27 @@ final class Proposer {
      * that of its successor.
      */
     void onNack(PeerId from, Nack nack) {
-        node.seen(nack.promised());
+        state.seen(nack.promised());
         learner.knownAt(from, nack.chosen());
         if (phase.ballot() == Ballot.ZERO || phase.ballot() != nack.ballot()) {
             return;
         }
         if (phase instanceof Leading leading
-                && node.mayLead()
+                && state.mayLead()
                 && leading.successor().isEmpty()
-                && leading.peers().isQuorumHeard(node.electionTimeoutNanos())
-                && node.now() >= raiseAt) {
-            raiseAt = node.now() + node.delays().timeoutNanos() + retryDelayNanos();
-            become(new Preparing(node, learner));
+                && leading.peers().isQuorumHeard(state.electionTimeoutNanos())
+                && state.now() >= raiseAt) {
+            raiseAt = state.now() + state.delays().timeoutNanos() + retryDelayNanos();
+            become(new Preparing(state, learner));
         } else {
-            become(Following.withTimeout(node, retryDelayNanos()));
+            become(Following.withTimeout(state, retryDelayNanos()));
         }
     }
 
     /** Returns a random delay before the next attempt. It doubles with every duel lost in a row. */
     private long retryDelayNanos() {
         duelsLost = Math.min(duelsLost + 1, DOUBLINGS_MAX);
-        return node.delays().retryNanos() << (duelsLost - 1);
+        return state.delays().retryNanos() << (duelsLost - 1);
     }
 
     /**
@@ -215,8 +215,8 @@ final class Proposer {
      * A pre-vote or phase 1 starts again.
      */
     void forgotten() {
-        if (phase instanceof Polling) {
-            become(new Polling(node));
+        if (phase instanceof PreVoting) {
+            become(new PreVoting(state));
         } else if (phase.ballot() != Ballot.ZERO) {
             prepareAgain();
         }
@@ -229,7 +229,7 @@ final class Proposer {
      */
     void beforeSnapshotInstall() {
         if (phase.role() == Role.LEADER) {
-            become(Following.withTimeout(node, node.delays().retryNanos()));
+            become(Following.withTimeout(state, state.delays().retryNanos()));
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.Set;
  * waits until all slots up to it are chosen. A later read therefore never returns an older state.
  */
 final class QuorumReads {
-    private final Node node;
+    private final PaxosState state;
     private final Learner learner;
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private List<Long> waiting = new ArrayList<>();
@@ -42,11 +42,11 @@ final class QuorumReads {
         }
     }
 
-    QuorumReads(Node node, Learner learner) {
-        this.node = node;
+    QuorumReads(PaxosState state, Learner learner) {
+        this.state = state;
         this.learner = learner;
-        nextProbe = node.nextRandom();
-        quorums = node.quorums();
+        nextProbe = state.nextRandom();
+        quorums = state.quorums();
     }
 
     void add(long readId) {
@@ -54,9 +54,10 @@ final class QuorumReads {
     }
 
     void onProbe(PeerId from, ReadProbe probe) {
-        node.sendAfterPersist(
+        state.sendAfterPersist(
                 from,
-                new ReadProbeReply(probe.probe(), node.chosen(), node.records().last()));
+                new ReadProbeReply(
+                        probe.probe(), state.chosen(), state.records().last()));
     }
 
     void onReply(PeerId from, ReadProbeReply reply) {
@@ -84,19 +85,19 @@ final class QuorumReads {
      * whose slots are chosen.
      */
     void beforePoll() {
-        if (!quorums.equals(node.quorums())) {
+        if (!quorums.equals(state.quorums())) {
             // Other voters decide now. The earlier answers may miss what was chosen without these voters.
-            quorums = node.quorums();
+            quorums = state.quorums();
             restart();
         }
         if (!waiting.isEmpty() && rounds.stream().allMatch(this::isAnswered)) {
-            Round round = new Round(nextProbe++, waiting, node.now());
+            Round round = new Round(nextProbe++, waiting, state.now());
             waiting = new ArrayList<>();
             rounds.add(round);
-            if (node.isVoter()) {
-                answered(round, node.self(), node.records().last());
+            if (state.isVoter()) {
+                answered(round, state.self(), state.records().last());
             }
-            node.otherVoters().forEach(voter -> node.send(voter, new ReadProbe(round.probe)));
+            state.otherVoters().forEach(voter -> state.send(voter, new ReadProbe(round.probe)));
         }
         if (!rounds.isEmpty()) {
             grantChosen();
@@ -107,25 +108,25 @@ final class QuorumReads {
         Iterator<Round> all = rounds.iterator();
         while (all.hasNext()) {
             Round round = all.next();
-            if (isAnswered(round) && node.chosen() >= round.index) {
-                round.readIds.forEach(readId -> node.outbox().grant(readId, round.index));
+            if (isAnswered(round) && state.chosen() >= round.index) {
+                round.readIds.forEach(readId -> state.outbox().grant(readId, round.index));
                 all.remove();
             }
         }
     }
 
     private boolean isAnswered(Round round) {
-        return node.quorums().meetsEveryQ2(round.answered);
+        return state.quorums().meetsEveryQ2(round.answered);
     }
 
     /** Refuses reads that have waited for two election timeouts. */
     void tick() {
-        while (!rounds.isEmpty() && node.now() >= wakeAtNanos()) {
-            node.outbox().refuseReads(rounds.remove().readIds);
+        while (!rounds.isEmpty() && state.now() >= wakeAtNanos()) {
+            state.outbox().refuseReads(rounds.remove().readIds);
         }
     }
 
     long wakeAtNanos() {
-        return rounds.isEmpty() ? Long.MAX_VALUE : rounds.element().askedAt + 2 * node.electionTimeoutNanos();
+        return rounds.isEmpty() ? Long.MAX_VALUE : rounds.element().askedAt + 2 * state.electionTimeoutNanos();
     }
 }

@@ -37,7 +37,7 @@ import java.util.OptionalLong;
 final class Recovery {
     private Recovery() {}
 
-    static Node recover(Boot boot, PaxosOptions options) {
+    static PaxosState recover(Boot boot, PaxosOptions options) {
         HardState stored = boot.hardState()
                 .map(HardState::decode)
                 .orElseGet(() -> new HardState(Ballot.ZERO, 0, boot.random().nextInt(Ballot.INCARNATIONS)));
@@ -56,7 +56,7 @@ final class Recovery {
             chosen = snapshotIndex;
         }
         Membership membership = boot.snapshot().map(SnapshotMeta::membership).orElse(boot.initial());
-        Node node = new Node(
+        PaxosState state = new PaxosState(
                 boot.self(),
                 options,
                 boot.random(),
@@ -66,9 +66,9 @@ final class Recovery {
                 membership,
                 boot.snapshot(),
                 boot.nowNanos());
-        node.setChosen(chosen);
-        node.promise(Math.max(node.promised(), highestBallot(log)));
-        return node;
+        state.setChosen(chosen);
+        state.promise(Math.max(state.promised(), highestBallot(log)));
+        return state;
     }
 
     /**
@@ -76,12 +76,12 @@ final class Recovery {
      * replica the only member. The new ballot is higher than all promised ones.
      */
     static Log.Batch continueAlone(Boot boot, PaxosOptions options, long storageId) {
-        Node node = recover(boot, options);
-        Records records = node.records();
+        PaxosState state = recover(boot, options);
+        Records records = state.records();
         long last = records.last();
-        long ballot = node.newBallot();
-        node.promise(ballot);
-        for (long slot = node.chosen() + 1; slot <= last; slot++) {
+        long ballot = state.newBallot();
+        state.promise(ballot);
+        for (long slot = state.chosen() + 1; slot <= last; slot++) {
             if (records.isFaulty(slot)) {
                 // Throws the exception of the storage if the record is still unreadable.
                 boot.log().entries(slot, slot + 1, Long.MAX_VALUE).forEach(records::put);
@@ -90,12 +90,12 @@ final class Recovery {
                 records.put(new Entry(slot, ballot, Entry.Kind.NOOP, Bytes.EMPTY));
             }
         }
-        node.setChosen(last);
-        Membership alone = MembershipChange.alone(node.membership(), boot.self(), storageId, last + 1);
+        state.setChosen(last);
+        Membership alone = MembershipChange.alone(state.membership(), boot.self(), storageId, last + 1);
         records.put(
-                new Entry(last + 1, ballot, Entry.Kind.MEMBERSHIP, MembershipCodec.encode(node.membership(), alone)));
-        node.setChosen(last + 1);
-        return node.drainWrite();
+                new Entry(last + 1, ballot, Entry.Kind.MEMBERSHIP, MembershipCodec.encode(state.membership(), alone)));
+        state.setChosen(last + 1);
+        return state.drainWrite();
     }
 
     /** Compacts a damaged log. The records above the snapshot stay, because they are votes. */

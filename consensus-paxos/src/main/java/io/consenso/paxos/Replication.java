@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Sends the proposals, heartbeats and watermarks of one leader. */
 final class Replication {
-    private final Node node;
+    private final PaxosState state;
     private final long ballot;
     private final Peers peers;
     private final WitnessFeed witnesses;
@@ -21,8 +21,8 @@ final class Replication {
     /** Proposals to send at the next poll, by slot. A slot that was undecidable can be proposed after later slots. */
     private final SlotMap<Entry> fresh = new SlotMap<>();
 
-    Replication(Node node, long ballot, Peers peers, WitnessFeed witnesses) {
-        this.node = node;
+    Replication(PaxosState state, long ballot, Peers peers, WitnessFeed witnesses) {
+        this.state = state;
         this.ballot = ballot;
         this.peers = peers;
         this.witnesses = witnesses;
@@ -38,7 +38,7 @@ final class Replication {
     void sendProposals() {
         if (!fresh.isEmpty()) {
             List<Entry> entries = fresh.values();
-            propose(entries, node.chosen(), false);
+            propose(entries, state.chosen(), false);
             witnesses.hold(entries);
             fresh.clear();
         }
@@ -50,8 +50,8 @@ final class Replication {
 
     private void propose(List<Entry> entries, long watermark, boolean toWitnesses) {
         List<Message.Accept> messages = accepts(entries, watermark);
-        for (PeerId voter : node.otherVoters()) {
-            if (node.isWitness(voter) == toWitnesses) {
+        for (PeerId voter : state.otherVoters()) {
+            if (state.isWitness(voter) == toWitnesses) {
                 send(voter, messages);
                 peers.get(voter).sentChosen = watermark;
             }
@@ -65,7 +65,7 @@ final class Replication {
 
     private void send(PeerId voter, List<Message.Accept> messages) {
         for (int i = 0; i < messages.size(); i++) {
-            node.send(voter, messages.get(i));
+            state.send(voter, messages.get(i));
         }
     }
 
@@ -74,7 +74,7 @@ final class Replication {
             return List.of(accept(entries, watermark));
         }
         List<Message.Accept> messages = new ArrayList<>(1);
-        for (List<Entry> message : EntryLists.split(entries, node.options().entriesBytesMax())) {
+        for (List<Entry> message : EntryLists.split(entries, state.options().entriesBytesMax())) {
             messages.add(accept(message, watermark));
         }
         return messages;
@@ -86,20 +86,20 @@ final class Replication {
 
     /** Sends a heartbeat with this round of reads to every peer. */
     void heartbeat(long round) {
-        for (PeerId peer : node.others()) {
+        for (PeerId peer : state.others()) {
             long watermark = witnesses.watermarkFor(peer);
-            node.send(peer, new Message.Heartbeat(ballot, watermark, round));
+            state.send(peer, new Message.Heartbeat(ballot, watermark, round));
             peers.get(peer).sentChosen = watermark;
         }
     }
 
     /** Sends the watermark to every peer to which no other message has carried it. */
     void sendChosen() {
-        for (PeerId id : node.others()) {
+        for (PeerId id : state.others()) {
             Peer peer = peers.get(id);
             long watermark = witnesses.watermarkFor(id);
             if (peer.sentChosen < watermark) {
-                node.send(id, new Message.Chosen(ballot, watermark));
+                state.send(id, new Message.Chosen(ballot, watermark));
                 peer.sentChosen = watermark;
             }
         }

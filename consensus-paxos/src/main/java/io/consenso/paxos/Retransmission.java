@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * frequent reads would keep a lost proposal from being repeated.
  */
 final class Retransmission {
-    private final Node node;
+    private final PaxosState state;
     private final Peers peers;
     private final OpenProposals open;
     private final WitnessFeed witnesses;
     private final Replication replication;
 
-    Retransmission(Node node, Peers peers, OpenProposals open, WitnessFeed witnesses, Replication replication) {
-        this.node = node;
+    Retransmission(PaxosState state, Peers peers, OpenProposals open, WitnessFeed witnesses, Replication replication) {
+        this.state = state;
         this.peers = peers;
         this.open = open;
         this.witnesses = witnesses;
@@ -45,8 +45,8 @@ final class Retransmission {
      * a slow link, a proposal is not lost just because a heartbeat interval has passed.
      */
     private long repeatAfterNanos(@Nullable Proposed voted) {
-        long took = voted == null ? 0 : node.now() - voted.atNanos();
-        return Math.min(Math.max(2 * took, node.heartbeatNanos()), node.electionTimeoutNanos());
+        long took = voted == null ? 0 : state.now() - voted.atNanos();
+        return Math.min(Math.max(2 * took, state.heartbeatNanos()), state.electionTimeoutNanos());
     }
 
     /** Sends the next lost proposals at once if these votes show that the last ones have arrived. */
@@ -62,7 +62,7 @@ final class Retransmission {
     /** Returns to the shortest interval, because proposals were probably lost with the connection. */
     void disconnected(PeerId peer) {
         if (peers.contains(peer)) {
-            peers.get(peer).repeatAfterNanos = node.heartbeatNanos();
+            peers.get(peer).repeatAfterNanos = state.heartbeatNanos();
         }
     }
 
@@ -71,7 +71,7 @@ final class Retransmission {
      */
     void repeat(PeerId voter) {
         Peer peer = peers.get(voter);
-        long lostUntil = node.now() - peer.repeatAfterNanos;
+        long lostUntil = state.now() - peer.repeatAfterNanos;
         if (peer.repeatedAt <= lostUntil) {
             peer.lostUntil = lostUntil;
             repeatLost(voter);
@@ -91,16 +91,16 @@ final class Retransmission {
                 continue;
             }
             bytes += entry.size();
-            if (!entries.isEmpty() && bytes > node.options().entriesBytesMax()) {
+            if (!entries.isEmpty() && bytes > state.options().entriesBytesMax()) {
                 break;
             }
-            entries.add(node.isWitness(voter) ? entry.forWitness() : entry);
+            entries.add(state.isWitness(voter) ? entry.forWitness() : entry);
         }
         if (!entries.isEmpty()) {
             replication.sendAgain(voter, entries);
-            peer.repeatedAt = node.now();
+            peer.repeatedAt = state.now();
             peer.repeatedTo = entries.get(entries.size() - 1).index();
-            peer.repeatAfterNanos = Math.min(peer.repeatAfterNanos * 2, node.electionTimeoutNanos());
+            peer.repeatAfterNanos = Math.min(peer.repeatAfterNanos * 2, state.electionTimeoutNanos());
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * and the leader can be one of them.
  */
 final class WitnessFeed {
-    private final Node node;
+    private final PaxosState state;
     private final Peers peers;
     private final OpenProposals open;
     private final OldEntries old;
@@ -34,12 +34,12 @@ final class WitnessFeed {
     /** The last slot in which this leader has proposed something else than a no-op. */
     private long lastValue;
 
-    WitnessFeed(Node node, Peers peers, OpenProposals open) {
-        this.node = node;
+    WitnessFeed(PaxosState state, Peers peers, OpenProposals open) {
+        this.state = state;
         this.peers = peers;
         this.open = open;
-        old = new OldEntries(node.heartbeatNanos(), node.now());
-        pace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
+        old = new OldEntries(state.heartbeatNanos(), state.now());
+        pace = new WitnessPace(old, state.electionTimeoutNanos(), state.now());
     }
 
     void proposed(Entry entry) {
@@ -49,7 +49,7 @@ final class WitnessFeed {
 
     /** Records that a voter has stored the log up to this slot. */
     void stored(PeerId voter, long slot) {
-        pace.stored(voter, slot, node.now());
+        pace.stored(voter, slot, state.now());
     }
 
     void forget(PeerId peer) {
@@ -65,7 +65,7 @@ final class WitnessFeed {
 
     /** Returns whether the voter is a witness that must not receive the proposal yet. */
     boolean isHeld(Entry entry, PeerId voter) {
-        return held.containsKey(entry.index()) && node.isWitness(voter);
+        return held.containsKey(entry.index()) && state.isWitness(voter);
     }
 
     /**
@@ -73,13 +73,13 @@ final class WitnessFeed {
      * Call this in every poll.
      */
     List<Entry> release() {
-        old.update(lastProposed, node.now());
+        old.update(lastProposed, state.now());
         if (held.isEmpty()) {
             return List.of();
         }
         List<Entry> released = new ArrayList<>();
         while (!held.isEmpty() && isStoredByOthers(held.firstKey())) {
-            pace.released(held.firstKey(), node.now());
+            pace.released(held.firstKey(), state.now());
             released.add(held.pollFirstEntry().getValue());
         }
         return released;
@@ -92,8 +92,8 @@ final class WitnessFeed {
             return true;
         }
         boolean isStored = false;
-        for (PeerId voter : node.quorumsAt(slot).voters()) {
-            if (!node.isWitness(voter)) {
+        for (PeerId voter : state.quorumsAt(slot).voters()) {
+            if (!state.isWitness(voter)) {
                 boolean hasVoted = proposed.votes().contains(voter);
                 isStored |= hasVoted;
                 if (!hasVoted && slot > lastWithout(voter)) {
@@ -107,7 +107,7 @@ final class WitnessFeed {
     /** Returns the last slot whose proposal the witnesses may receive without the vote of this voter. */
     private long lastWithout(PeerId voter) {
         long heardAt = peers.heardAt(voter);
-        return isLate(voter) ? pace.limit(voter, heardAt, node.now()) : old.last();
+        return isLate(voter) ? pace.limit(voter, heardAt, state.now()) : old.last();
     }
 
     private boolean isLate(PeerId voter) {
@@ -116,7 +116,7 @@ final class WitnessFeed {
 
     /** Returns how far the peer may know the log to be chosen. */
     long watermarkFor(PeerId peer) {
-        return node.isWitness(peer) ? watermarkForWitnesses() : node.chosen();
+        return state.isWitness(peer) ? watermarkForWitnesses() : state.chosen();
     }
 
     /**
@@ -124,11 +124,11 @@ final class WitnessFeed {
      * late. If a witness knew more, a restarted replica would have to learn it, and the witness has no values to send.
      */
     long watermarkForWitnesses() {
-        long watermark = isLate(node.self()) ? node.chosen() : node.durableChosen();
+        long watermark = isLate(state.self()) ? state.chosen() : state.durableChosen();
         // A leader that has lost its vote is not asked after an election, so a voter must know as much.
-        long anywhere = node.isVoter() ? node.durableChosen() : 0;
-        for (PeerId voter : node.otherVoters()) {
-            if (!node.isWitness(voter)) {
+        long anywhere = state.isVoter() ? state.durableChosen() : 0;
+        for (PeerId voter : state.otherVoters()) {
+            if (!state.isWitness(voter)) {
                 anywhere = Math.max(anywhere, peers.get(voter).durablyKnown);
                 watermark = isLate(voter) ? watermark : Math.min(watermark, peers.get(voter).durablyKnown);
             }
@@ -142,7 +142,7 @@ final class WitnessFeed {
     }
 
     private boolean hasWitnesses() {
-        return node.configurations().hasWitnesses()
-                && node.otherVoters().stream().anyMatch(node::isWitness);
+        return state.configurations().hasWitnesses()
+                && state.otherVoters().stream().anyMatch(state::isWitness);
     }
 }

@@ -5,7 +5,7 @@
  * {@link io.consenso.paxos.Paxos#engine()}.
  *
  * <p>For contributors: {@code PaxosEngine} passes each input to the {@code Acceptor}, the {@code Learner} or the {@code
- * Proposer}, which share their state in {@code Node} and {@code Records}. They use three packages below {@code
+ * Proposer}, which share their state in {@code PaxosState} and {@code Records}. They use three packages below {@code
  * internal}: {@code wire}, {@code log} and {@code quorum}. Each of these imports only earlier ones.
  *
  * <p>{@code Leading} decides what is proposed in which slot. It has these parts:
@@ -18,7 +18,7 @@
  *   <li>{@code WitnessFeed} decides what the witnesses may receive and know.
  *   <li>{@code LeaderReads} confirms reads by heartbeats or by the lease.
  *   <li>{@code MembershipProposer} proposes the steps of a change of the members.
- *   <li>{@code HandOver} passes leadership to another voter.
+ *   <li>{@code LeadershipTransfer} passes leadership to another voter.
  * </ul>
  */
 @NullMarked

@@ -61,7 +61,7 @@ class RecordsTest {
         records(entry(1, LOW, "a"), entry(2, LOW, "b"), entry(3, LOW, "c"));
         log.damage(2);
         PeerId self = PeerId.of("a");
-        Node node = Recovery.recover(
+        PaxosState state = Recovery.recover(
                 new EngineFactory.Boot(
                         self,
                         Membership.of(List.of(self, PeerId.of("b"), PeerId.of("c"))),
@@ -72,13 +72,13 @@ class RecordsTest {
                         0),
                 PaxosOptions.defaults());
 
-        node.promise(HIGH);
-        Log.Batch write = node.drainWrite();
-        node.persisted(node.lastBatch());
+        state.promise(HIGH);
+        Log.Batch write = state.drainWrite();
+        state.persisted(state.lastBatch());
 
         assertThat(write.hardState().map(HardState::decode)).contains(new HardState(HIGH, 3, 0));
-        assertThat(node.chosen()).isEqualTo(1);
-        assertThat(node.durableChosen()).isEqualTo(1);
+        assertThat(state.chosen()).isEqualTo(1);
+        assertThat(state.durableChosen()).isEqualTo(1);
     }
 
     @Test

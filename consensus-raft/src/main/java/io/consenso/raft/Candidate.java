@@ -51,11 +51,11 @@ final class Candidate extends RaftRole {
     private boolean mustGiveWay;
     private boolean hasWithdrawn;
 
-    private Candidate(Node node, boolean isPreVote, int electionsLost, long timeoutNanos) {
-        super(node);
+    private Candidate(RaftState state, boolean isPreVote, int electionsLost, long timeoutNanos) {
+        super(state);
         this.isPreVote = isPreVote;
         this.electionsLost = electionsLost;
-        deadline = node.now() + timeoutNanos;
+        deadline = state.now() + timeoutNanos;
     }
 
     /**
@@ -64,30 +64,31 @@ final class Candidate extends RaftRole {
      *
      * @param isEarly whether the connection to the leader has closed, so that all followers start at about this time
      */
-    static Candidate preVote(Node node, boolean isEarly) {
-        Candidate candidate = preVote(node, 0);
+    static Candidate preVote(RaftState state, boolean isEarly) {
+        Candidate candidate = preVote(state, 0);
         candidate.isEarly = isEarly;
         return candidate;
     }
 
     /** Starts again with a pre-vote, after a timeout. */
     Candidate retry() {
-        Candidate next = preVote(node(), isPreVote ? electionsLost : electionsLost + 1);
+        Candidate next = preVote(state(), isPreVote ? electionsLost : electionsLost + 1);
         next.mustGiveWay = isPreVote ? mustGiveWay && !hasWithdrawn : next.electionsLost >= LOST_BEFORE_GIVING_WAY;
         return next;
     }
 
-    private static Candidate preVote(Node node, int electionsLost) {
+    private static Candidate preVote(RaftState state, int electionsLost) {
         Candidate candidate =
-                new Candidate(node, true, electionsLost, node.delays().retryNanos());
-        candidate.granted.add(node.self());
-        node.quorum().others().forEach(candidate::requestPreVote);
+                new Candidate(state, true, electionsLost, state.delays().retryNanos());
+        candidate.granted.add(state.self());
+        state.quorum().others().forEach(candidate::requestPreVote);
         return candidate;
     }
 
     private void requestPreVote(PeerId voter) {
-        Message request = new Message.RequestPreVote(node().term(), node().log().last());
-        node().send(voter, request);
+        Message request =
+                new Message.RequestPreVote(state().term(), state().log().last());
+        state().send(voter, request);
     }
 
     /**
@@ -95,23 +96,24 @@ final class Candidate extends RaftRole {
      * durable. Only then does this replica count its own vote.
      */
     Candidate election() {
-        return election(node(), electionsLost, Message.RequestVote::new);
+        return election(state(), electionsLost, Message.RequestVote::new);
     }
 
     /** Starts an election without a pre-vote, because the leader hands over to this replica (3.10). */
-    static Candidate afterTransfer(Node node, PeerId leader) {
-        Candidate candidate = election(node, 0, Message.RequestTransferVote::new);
+    static Candidate afterTransfer(RaftState state, PeerId leader) {
+        Candidate candidate = election(state, 0, Message.RequestTransferVote::new);
         candidate.predecessor = Optional.of(leader);
         return candidate;
     }
 
     private static Candidate election(
-            Node node, int electionsLost, BiFunction<Long, LogPosition, Message.ElectionRequest> request) {
+            RaftState state, int electionsLost, BiFunction<Long, LogPosition, Message.ElectionRequest> request) {
         Candidate candidate =
-                new Candidate(node, false, electionsLost, node.delays().timeoutNanos());
-        node.setHardState(node.term() + 1, Optional.of(node.self()));
-        for (PeerId voter : node.quorum().others()) {
-            node.sendAfterPersist(voter, request.apply(node.term(), node.log().last()));
+                new Candidate(state, false, electionsLost, state.delays().timeoutNanos());
+        state.setHardState(state.term() + 1, Optional.of(state.self()));
+        for (PeerId voter : state.quorum().others()) {
+            state.sendAfterPersist(
+                    voter, request.apply(state.term(), state.log().last()));
         }
         return candidate;
     }
@@ -126,7 +128,7 @@ final class Candidate extends RaftRole {
     }
 
     boolean hasMajority() {
-        return !hasWithdrawn && node().quorum().isMajority(granted::contains);
+        return !hasWithdrawn && state().quorum().isMajority(granted::contains);
     }
 
     @Override
@@ -151,8 +153,8 @@ final class Candidate extends RaftRole {
 
     @Override
     void persisted() {
-        if (!isPreVote && node().isHardStateDurable()) {
-            granted.add(node().self());
+        if (!isPreVote && state().isHardStateDurable()) {
+            granted.add(state().self());
         }
     }
 
@@ -167,11 +169,11 @@ final class Candidate extends RaftRole {
      */
     @Override
     void grantedPreVote(PeerId to, Message.RequestPreVote request) {
-        LogPosition own = node().log().last();
-        boolean isBehind = !request.last().equals(own) || rank(to, own) < rank(node().self(), own);
+        LogPosition own = state().log().last();
+        boolean isBehind = !request.last().equals(own) || rank(to, own) < rank(state().self(), own);
         if (isBehind && mustGiveWay && !hasWithdrawn) {
             // The links may be slow, so the other candidate gets a whole timeout.
-            deadline = node().now() + node().delays().timeoutNanos();
+            deadline = state().now() + state().delays().timeoutNanos();
         }
         hasWithdrawn |= isBehind && (isEarly || mustGiveWay);
     }
@@ -203,8 +205,8 @@ final class Candidate extends RaftRole {
             // message usually arrives before the pause ends. The range of the pause doubles after each lost election,
             // because a vote takes longer than the first range on slow links.
             isRefused = true;
-            long pause = node().delays().retryNanos() << Math.min(electionsLost, DOUBLINGS_MAX);
-            deadline = Math.min(deadline, node().now() + pause);
+            long pause = state().delays().retryNanos() << Math.min(electionsLost, DOUBLINGS_MAX);
+            deadline = Math.min(deadline, state().now() + pause);
         }
     }
 

@@ -49,7 +49,7 @@ final class EntryReplacement {
                 .filter(report -> hasSameEntry(report) || followsNewestLeader(report))
                 .findFirst()
                 .map(this::copy)
-                .or(() -> withAllCommitted().map(this::follow).map(this::inNewTerm))
+                .or(() -> withAllCommitted().map(this::adoptLog).map(this::inNewTerm))
                 .orElse(Log.Batch.EMPTY);
     }
 
@@ -110,7 +110,7 @@ final class EntryReplacement {
     }
 
     /** Removes the entries that the peer lacks, and then copies its entry. */
-    private Log.Batch follow(Report report) {
+    private Log.Batch adoptLog(Report report) {
         if (report.lastIndex() < index) {
             return truncateFrom(Math.max(report.lastIndex(), lost.intactIndex()) + 1);
         }

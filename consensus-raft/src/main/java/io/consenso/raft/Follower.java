@@ -29,35 +29,35 @@ final class Follower extends RaftRole {
     /** Whether a closed connection has shortened the election timeout, and no other candidate has extended it. */
     private boolean isDeadlineEarly;
 
-    Follower(Node node) {
-        super(node);
-        reads = new ForwardedReads(node.outbox(), node.nextRandom());
-        timeoutNanos = node.delays().timeoutNanos();
-        deadline = node.now() + timeoutNanos;
+    Follower(RaftState state) {
+        super(state);
+        reads = new ForwardedReads(state.outbox(), state.nextRandom());
+        timeoutNanos = state.delays().timeoutNanos();
+        deadline = state.now() + timeoutNanos;
     }
 
     /** Creates the role of a replica that has just started. The only voter of a group starts its election at once. */
-    static Follower atBoot(Node node) {
-        Follower follower = new Follower(node);
-        if (node.isSoleVoter()) {
-            follower.deadline = node.now();
+    static Follower atBoot(RaftState state) {
+        Follower follower = new Follower(state);
+        if (state.isSoleVoter()) {
+            follower.deadline = state.now();
         }
         return follower;
     }
 
     /** Creates the role of a leader that makes way. Its election timeout ends this much later, once. */
-    static Follower abstaining(Node node, long nanos) {
-        Follower follower = new Follower(node);
+    static Follower abstaining(RaftState state, long nanos) {
+        Follower follower = new Follower(state);
         follower.deadline += nanos;
         return follower;
     }
 
     @Override
     Role role() {
-        if (node().memberships().isSelfWitness()) {
+        if (state().memberships().isSelfWitness()) {
             return Role.WITNESS;
         }
-        return node().memberships().mayCampaign() ? Role.FOLLOWER : Role.LEARNER;
+        return state().memberships().mayCampaign() ? Role.FOLLOWER : Role.LEARNER;
     }
 
     @Override
@@ -67,13 +67,13 @@ final class Follower extends RaftRole {
 
     @Override
     boolean hasLiveLeader() {
-        return isLeaderHeard && node().now() - heardAt < node().electionTimeoutNanos();
+        return isLeaderHeard && state().now() - heardAt < state().electionTimeoutNanos();
     }
 
     /** Returns the end of the election timeout. A replica that may not start an election needs no tick. */
     @Override
     long wakeAtNanos() {
-        return node().memberships().mayCampaign() ? deadline : Long.MAX_VALUE;
+        return state().memberships().mayCampaign() ? deadline : Long.MAX_VALUE;
     }
 
     /** Records a message from the leader of this term and restarts the election timer. */
@@ -81,16 +81,17 @@ final class Follower extends RaftRole {
         if (leader.isEmpty()) {
             leader = Optional.of(from);
         } else if (!leader.get().equals(from)) {
-            throw new InvariantViolation("two leaders in term " + node().term() + ": " + leader.get() + " and " + from);
+            throw new InvariantViolation(
+                    "two leaders in term " + state().term() + ": " + leader.get() + " and " + from);
         }
         isLeaderHeard = true;
-        heardAt = node().now();
+        heardAt = state().now();
         restartElectionTimer();
     }
 
     /** Restarts the election timer, for example after this replica has granted a vote (3.4). */
     void restartElectionTimer() {
-        deadline = node().now() + timeoutNanos;
+        deadline = state().now() + timeoutNanos;
         isDeadlineEarly = false;
     }
 
@@ -103,9 +104,11 @@ final class Follower extends RaftRole {
         if (leader.equals(Optional.of(peer)) && isLeaderHeard) {
             isLeaderHeard = false;
             // A new leader could not commit before the end of the lease, and the old one may return until then.
-            long usefulAt = node().extendedAt() + node().options().leaseTerms().grantNanos() * 3 / 4;
+            long usefulAt =
+                    state().extendedAt() + state().options().leaseTerms().grantNanos() * 3 / 4;
             deadline = Math.min(
-                    deadline, Math.max(node().now(), usefulAt) + node().delays().earlyNanos());
+                    deadline,
+                    Math.max(state().now(), usefulAt) + state().delays().earlyNanos());
             isDeadlineEarly = true;
         }
     }
@@ -119,13 +122,13 @@ final class Follower extends RaftRole {
     void grantedPreVote(PeerId to, Message.RequestPreVote request) {
         if (isDeadlineEarly) {
             isDeadlineEarly = false;
-            deadline = Math.max(deadline, node().now() + node().delays().retryNanos());
+            deadline = Math.max(deadline, state().now() + state().delays().retryNanos());
         }
     }
 
     void tick() {
         // An answer that is two election timeouts late is considered lost.
-        reads.expire(node().now() - 2 * node().electionTimeoutNanos());
+        reads.expire(state().now() - 2 * state().electionTimeoutNanos());
     }
 
     @Override
@@ -154,12 +157,12 @@ final class Follower extends RaftRole {
             return;
         }
         if (acceptedTo != NOTHING) {
-            node().sendAfterPersist(leader.get(), new Message.AppendAccepted(node().term(), acceptedTo));
+            state().sendAfterPersist(leader.get(), new Message.AppendAccepted(state().term(), acceptedTo));
             acceptedTo = NOTHING;
         }
-        OptionalLong request = reads.forward(node().now());
+        OptionalLong request = reads.forward(state().now());
         if (request.isPresent()) {
-            node().send(leader.get(), new Message.ReadIndexRequest(node().term(), request.getAsLong()));
+            state().send(leader.get(), new Message.ReadIndexRequest(state().term(), request.getAsLong()));
         }
     }
 
@@ -169,19 +172,19 @@ final class Follower extends RaftRole {
     }
 
     void onHeartbeat(PeerId from, Message.Heartbeat heartbeat) {
-        node().commitTo(heartbeat.commit());
-        node().send(from, new Message.HeartbeatReply(node().term(), heartbeat.round()));
+        state().commitTo(heartbeat.commit());
+        state().send(from, new Message.HeartbeatReply(state().term(), heartbeat.round()));
     }
 
     void onCommitNotice(Message.CommitNotice notice) {
-        node().commitTo(notice.commit());
+        state().commitTo(notice.commit());
     }
 
     void onAppend(PeerId from, Message.Append append) {
         LogPosition previous = append.previous();
         // Up to the commit index, both logs are equal (leader completeness), even if this replica has compacted the
         // entries.
-        if (previous.index() > node().commitIndex() && !node().log().contains(previous)) {
+        if (previous.index() > state().commitIndex() && !state().log().contains(previous)) {
             reject(from, previous);
             return;
         }
@@ -189,8 +192,8 @@ final class Follower extends RaftRole {
             appendIfMissing(entry);
         }
         // Do not commit beyond the last entry of the message: later entries in this log may come from another leader.
-        node().commitTo(Math.min(append.commit(), append.lastIndex()));
-        acceptedTo = Math.max(acceptedTo, Math.max(append.lastIndex(), node().commitIndex()));
+        state().commitTo(Math.min(append.commit(), append.lastIndex()));
+        acceptedTo = Math.max(acceptedTo, Math.max(append.lastIndex(), state().commitIndex()));
     }
 
     /**
@@ -198,8 +201,8 @@ final class Follower extends RaftRole {
      * must stay (3.5).
      */
     private void appendIfMissing(Entry entry) {
-        RaftLog log = node().log();
-        if (entry.index() <= node().commitIndex()) {
+        RaftLog log = state().log();
+        if (entry.index() <= state().commitIndex()) {
             if (entry.index() > log.floor().index() && !log.contains(entry.index(), entry.epoch())) {
                 throw new InvariantViolation(
                         "the leader sent a different entry for the committed index " + entry.index());
@@ -210,17 +213,17 @@ final class Follower extends RaftRole {
             return;
         }
         if (entry.index() <= log.lastIndex()) {
-            node().truncateFrom(entry.index());
+            state().truncateFrom(entry.index());
         }
-        node().append(entry);
+        state().append(entry);
     }
 
     private void reject(PeerId from, LogPosition previous) {
-        RaftLog log = node().log();
-        long conflict = Math.max(node().commitIndex(), log.lastWithTermAtMost(previous.index(), previous.epoch()));
-        node().send(
+        RaftLog log = state().log();
+        long conflict = Math.max(state().commitIndex(), log.lastWithTermAtMost(previous.index(), previous.epoch()));
+        state().send(
                         from,
                         new Message.AppendRejected(
-                                node().term(), previous.index(), new LogPosition(conflict, log.termAt(conflict))));
+                                state().term(), previous.index(), new LogPosition(conflict, log.termAt(conflict))));
     }
 }

@@ -48,19 +48,19 @@ final class Leader extends RaftRole {
     /**
      * Starts the term with a no-op entry, because a leader may only count copies of entries of its own term (3.6.2).
      */
-    Leader(Node node, Optional<PeerId> predecessor) {
-        super(node);
-        self = Optional.of(node.self());
-        replication = new Replication(node);
+    Leader(RaftState state, Optional<PeerId> predecessor) {
+        super(state);
+        self = Optional.of(state.self());
+        replication = new Replication(state);
         predecessor.ifPresent(replication::handedOverBy);
-        reconfiguration = new Reconfiguration(node, replication);
-        lease = new ReadLease(node.options().leaseTerms(), node::now);
-        guard = new LeaseGuard(node, lease, predecessor.isPresent());
-        reads = new ReadRounds(node::commitIndex, new ReadAnswers(node), lease);
-        readQuorum = node.quorum();
-        noopIndex = node.log().lastIndex() + 1;
-        node.append(new Entry(noopIndex, node.term(), Entry.Kind.NOOP, Bytes.EMPTY));
-        heartbeatAt = node.now() + node.options().heartbeatInterval().toNanos();
+        reconfiguration = new Reconfiguration(state, replication);
+        lease = new ReadLease(state.options().leaseTerms(), state::now);
+        guard = new LeaseGuard(state, lease, predecessor.isPresent());
+        reads = new ReadRounds(state::commitIndex, new ReadAnswers(state), lease);
+        readQuorum = state.quorum();
+        noopIndex = state.log().lastIndex() + 1;
+        state.append(new Entry(noopIndex, state.term(), Entry.Kind.NOOP, Bytes.EMPTY));
+        heartbeatAt = state.now() + state.options().heartbeatInterval().toNanos();
     }
 
     @Override
@@ -91,7 +91,7 @@ final class Leader extends RaftRole {
 
     /** Returns whether this leader must step down: it has lost its majority, or it was removed and had time to leave. */
     boolean mustStepDown(long sinceLastTickNanos) {
-        return node().now() >= leavesAt || hasLostMajority(sinceLastTickNanos);
+        return state().now() >= leavesAt || hasLostMajority(sinceLastTickNanos);
     }
 
     /**
@@ -99,25 +99,25 @@ final class Leader extends RaftRole {
      * longer than that.
      */
     private boolean hasLostMajority(long sinceLastTickNanos) {
-        if (node().isSoleVoter()) {
+        if (state().isSoleVoter()) {
             return false;
         }
-        long timeout = node().electionTimeoutNanos();
-        if (node().now() - heardAt >= timeout || !node().quorum().equals(heardQuorum)) {
-            heardQuorum = node().quorum();
-            heardAt = replication.majorityReached(PeerProgress::heardAt, node().now());
+        long timeout = state().electionTimeoutNanos();
+        if (state().now() - heardAt >= timeout || !state().quorum().equals(heardQuorum)) {
+            heardQuorum = state().quorum();
+            heardAt = replication.majorityReached(PeerProgress::heardAt, state().now());
         }
-        return sinceLastTickNanos > timeout || node().now() - heardAt >= timeout;
+        return sinceLastTickNanos > timeout || state().now() - heardAt >= timeout;
     }
 
     void tick() {
         if (guard.endsWaiting()) {
             commit();
         }
-        if (node().now() >= transferEndsAt) {
+        if (state().now() >= transferEndsAt) {
             successor = null;
         }
-        if (node().now() >= heartbeatAt) {
+        if (state().now() >= heartbeatAt) {
             heartbeat();
         }
     }
@@ -130,15 +130,15 @@ final class Leader extends RaftRole {
     /** Hands over to the voter that has most of the log, unless too few voters remain to elect it without this one. */
     void resign() {
         Set<PeerId> electorate =
-                node().quorum().others().stream().filter(replication::isActive).collect(Collectors.toSet());
-        if (node().quorum().isMajority(electorate::contains)) {
+                state().quorum().others().stream().filter(replication::isActive).collect(Collectors.toSet());
+        if (state().quorum().isMajority(electorate::contains)) {
             transfer(replication.peers().stream());
         }
     }
 
     /** A peer that has not answered in this term may have all entries of the earlier ones. */
     long replicatedIndex() {
-        long floor = node().log().floor().index();
+        long floor = state().log().floor().index();
         return replication.peers().stream()
                 .filter(peer -> !peer.isWitness() && !peer.isRemoved())
                 .mapToLong(PeerProgress::match)
@@ -154,14 +154,14 @@ final class Leader extends RaftRole {
                     .max(Comparator.comparingLong(PeerProgress::match).thenComparingLong(PeerProgress::heardAt))
                     .orElse(null);
             isSuccessorTold = false;
-            transferEndsAt = node().now() + node().electionTimeoutNanos();
+            transferEndsAt = state().now() + state().electionTimeoutNanos();
         }
     }
 
     /** Returns whether the peer is a voter with data that answers and receives all new entries. */
     private boolean canLead(PeerProgress peer) {
-        return node().quorum().others().contains(peer.peer())
-                && !node().isWitness(peer.peer())
+        return state().quorum().others().contains(peer.peer())
+                && !state().isWitness(peer.peer())
                 && replication.isActive(peer.peer());
     }
 
@@ -173,17 +173,17 @@ final class Leader extends RaftRole {
         if (successor == null || isSuccessorTold) {
             return;
         }
-        LogPosition last = node().log().last();
-        if (successor.match() == last.index() && node().commitIndex() == last.index()) {
+        LogPosition last = state().log().last();
+        if (successor.match() == last.index() && state().commitIndex() == last.index()) {
             lease.end();
-            node().send(successor.peer(), new Message.TimeoutNow(node().term(), last));
+            state().send(successor.peer(), new Message.TimeoutNow(state().term(), last));
             isSuccessorTold = true;
         }
     }
 
     private void heartbeat() {
         replication.heartbeat(reads.newest());
-        heartbeatAt = node().now() + node().options().heartbeatInterval().toNanos();
+        heartbeatAt = state().now() + state().options().heartbeatInterval().toNanos();
         // The request to the successor may be lost.
         isSuccessorTold = false;
     }
@@ -195,18 +195,18 @@ final class Leader extends RaftRole {
 
     /** Begins a change of the members. Ignored before the no-op is committed and during a transfer. */
     void changeMembership(Membership requested) {
-        if (node().commitIndex() >= noopIndex && successor == null && !reconfiguration.isRemoved()) {
+        if (state().commitIndex() >= noopIndex && successor == null && !reconfiguration.isRemoved()) {
             reconfiguration.begin(requested);
         }
     }
 
     /** Continues a change of the members. If it has removed this leader, hands over. */
     private void advanceMembership() {
-        if (node().commitIndex() < noopIndex || successor != null) {
+        if (state().commitIndex() < noopIndex || successor != null) {
             return;
         }
         if (reconfiguration.isRemoved()) {
-            leavesAt = Math.min(leavesAt, node().now() + node().electionTimeoutNanos());
+            leavesAt = Math.min(leavesAt, state().now() + state().electionTimeoutNanos());
             transfer(replication.peers().stream());
         } else {
             reconfiguration.advance();
@@ -219,14 +219,14 @@ final class Leader extends RaftRole {
         boolean isFull = successor != null;
         for (Proposal proposal : proposals) {
             Entry entry =
-                    new Entry(node().log().lastIndex() + 1, node().term(), Entry.Kind.COMMANDS, proposal.payload());
+                    new Entry(state().log().lastIndex() + 1, state().term(), Entry.Kind.COMMANDS, proposal.payload());
             // After one proposal is refused, refuse all later ones of the batch, to keep their order.
             isFull |= uncommitted.count() > 0
-                    && uncommitted.bytes() + entry.size() > node().options().uncommittedBytesMax();
+                    && uncommitted.bytes() + entry.size() > state().options().uncommittedBytesMax();
             if (isFull) {
-                node().outbox().refuse(proposal);
+                state().outbox().refuse(proposal);
             } else {
-                node().append(entry);
+                state().append(entry);
                 uncommitted.add(entry.index(), entry.size());
             }
         }
@@ -249,13 +249,13 @@ final class Leader extends RaftRole {
 
     @Override
     void beforePoll() {
-        if (!readQuorum.equals(node().quorum())) {
+        if (!readQuorum.equals(state().quorum())) {
             // The open rounds may need no further answer.
-            readQuorum = node().quorum();
+            readQuorum = state().quorum();
             confirmReads();
         }
         // A leader knows the commit index only after it has committed an entry of its own term (6.4, step 1).
-        if (node().commitIndex() >= noopIndex && reads.open(node().log().lastIndex() + 1)) {
+        if (state().commitIndex() >= noopIndex && reads.open(state().log().lastIndex() + 1)) {
             heartbeat();
             confirmReads();
         }
@@ -335,12 +335,12 @@ final class Leader extends RaftRole {
             return;
         }
         long reached =
-                replication.majorityReached(PeerProgress::match, node().log().durableIndex());
-        if (reached < node().membership().index()) {
+                replication.majorityReached(PeerProgress::match, state().log().durableIndex());
+        if (reached < state().membership().index()) {
             return;
         }
-        if (reached > node().commitIndex() && node().log().termAt(reached) == node().term()) {
-            node().commitTo(reached);
+        if (reached > state().commitIndex() && state().log().termAt(reached) == state().term()) {
+            state().commitTo(reached);
             uncommitted.releaseTo(reached);
             lease.confirmed(reached);
         }

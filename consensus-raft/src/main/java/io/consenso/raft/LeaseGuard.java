@@ -12,7 +12,7 @@ import io.consenso.spi.Entry;
  * further rules.
  */
 final class LeaseGuard {
-    private final Node node;
+    private final RaftState state;
     private final ReadLease lease;
     private final long durationNanos;
 
@@ -27,13 +27,13 @@ final class LeaseGuard {
      *
      * @param isSuccessor whether the previous leader has handed over, and so has ended its lease
      */
-    LeaseGuard(Node node, ReadLease lease, boolean isSuccessor) {
-        this.node = node;
+    LeaseGuard(RaftState state, ReadLease lease, boolean isSuccessor) {
+        this.state = state;
         this.lease = lease;
-        durationNanos = node.options().leaseTerms().grantNanos();
-        lastSent = node.log().lastIndex();
-        long endsAt = node.extendedAt() + durationNanos;
-        waitsUntil = isSuccessor || lastSent == 0 || node.now() >= endsAt ? Long.MAX_VALUE : endsAt;
+        durationNanos = state.options().leaseTerms().grantNanos();
+        lastSent = state.log().lastIndex();
+        long endsAt = state.extendedAt() + durationNanos;
+        waitsUntil = isSuccessor || lastSent == 0 || state.now() >= endsAt ? Long.MAX_VALUE : endsAt;
     }
 
     boolean mayCommit() {
@@ -46,7 +46,7 @@ final class LeaseGuard {
 
     /** Returns true once, when the leases of earlier leaders have ended. */
     boolean endsWaiting() {
-        boolean ends = node.now() >= waitsUntil;
+        boolean ends = state.now() >= waitsUntil;
         if (ends) {
             waitsUntil = Long.MAX_VALUE;
         }
@@ -63,9 +63,9 @@ final class LeaseGuard {
         if (!lease.isEnabled()) {
             return;
         }
-        long last = node.log().lastIndex();
+        long last = state.log().lastIndex();
         if (isUsed && mayAppend && isRenewalDue()) {
-            node.append(new Entry(++last, node.term(), Entry.Kind.NOOP, Bytes.EMPTY));
+            state.append(new Entry(++last, state.term(), Entry.Kind.NOOP, Bytes.EMPTY));
         }
         isUsed = false;
         if (last > lastSent) {
@@ -76,8 +76,8 @@ final class LeaseGuard {
 
     /** With a witness, a no-op that a voter misses would keep this voter from leading, although it has all commands. */
     private boolean isRenewalDue() {
-        return node.log().lastIndex() == node.commitIndex()
-                && node.now() - node.extendedAt() >= durationNanos / 3
-                && node.membership().witnesses().isEmpty();
+        return state.log().lastIndex() == state.commitIndex()
+                && state.now() - state.extendedAt() >= durationNanos / 3
+                && state.membership().witnesses().isEmpty();
     }
 }

@@ -24,27 +24,27 @@ import java.util.Optional;
  * This way a replica whose term is too low or too high can rejoin the group (9.6).
  */
 final class RaftEngine implements Engine<Message> {
-    private final Node node;
+    private final RaftState state;
     private final Voter voter;
     private final Snapshots snapshots;
     private RaftRole role;
     private Progress progress;
 
-    RaftEngine(Node node) {
-        this.node = node;
-        voter = new Voter(node);
-        snapshots = new Snapshots(node);
-        role = Follower.atBoot(node);
+    RaftEngine(RaftState state) {
+        this.state = state;
+        voter = new Voter(state);
+        snapshots = new Snapshots(state);
+        role = Follower.atBoot(state);
         progress = newProgress();
     }
 
     @Override
     public void tick(long nowNanos) {
-        long before = node.now();
-        node.setNow(nowNanos);
+        long before = state.now();
+        state.setNow(nowNanos);
         if (role instanceof Leader leader) {
-            if (leader.mustStepDown(node.now() - before)) {
-                become(new Follower(node));
+            if (leader.mustStepDown(state.now() - before)) {
+                become(new Follower(state));
             } else {
                 leader.tick();
             }
@@ -53,16 +53,16 @@ final class RaftEngine implements Engine<Message> {
         if (role instanceof Follower follower) {
             follower.tick();
         }
-        if (node.now() >= role.wakeAtNanos()) {
+        if (state.now() >= role.wakeAtNanos()) {
             boolean isEarly = role instanceof Follower follower && follower.isDeadlineEarly();
-            become(role instanceof Candidate candidate ? candidate.retry() : Candidate.preVote(node, isEarly));
+            become(role instanceof Candidate candidate ? candidate.retry() : Candidate.preVote(state, isEarly));
             countVotes();
         }
     }
 
     @Override
     public void receive(PeerId from, Message message) {
-        if (from.equals(node.self())) {
+        if (from.equals(state.self())) {
             return;
         }
         if (message instanceof Message.Removed removed) {
@@ -70,27 +70,27 @@ final class RaftEngine implements Engine<Message> {
             return;
         }
         // A candidate with a newer log may have been added by entries that this replica lacks.
-        if (message instanceof Message.RequestPreVote request && !node.log().isOlderThan(request.last())) {
-            Optional<Membership> removal = node.memberships().removalOf(from);
+        if (message instanceof Message.RequestPreVote request && !state.log().isOlderThan(request.last())) {
+            Optional<Membership> removal = state.memberships().removalOf(from);
             if (removal.isPresent()) {
-                node.send(from, new Message.Removed(node.term(), removal.get()));
+                state.send(from, new Message.Removed(state.term(), removal.get()));
                 return;
             }
         }
-        if (message.term() < node.term()) {
+        if (message.term() < state.term()) {
             if (needsTermNotice(message)) {
-                node.send(from, new Message.TermNotice(node.term()));
+                state.send(from, new Message.TermNotice(state.term()));
             }
             return;
         }
         boolean isUnwanted =
                 message instanceof Message.ElectionRequest && !(message instanceof Message.RequestTransferVote);
-        if (message.term() > node.term()) {
+        if (message.term() > state.term()) {
             if (isUnwanted && role.hasLiveLeader()) {
                 return;
             }
-            node.setHardState(message.term(), Optional.empty());
-            become(new Follower(node));
+            state.setHardState(message.term(), Optional.empty());
+            become(new Follower(state));
         }
         if (role instanceof Leader leader && message instanceof Message.ToLeader) {
             leader.heard(from);
@@ -100,9 +100,9 @@ final class RaftEngine implements Engine<Message> {
 
     /** Stops the election of a replica that does not know that its removal is committed. */
     private void onRemoved(Message.Removed removed) {
-        node.memberships().removedBy(removed.members());
-        if (role instanceof Candidate && !node.memberships().mayCampaign()) {
-            become(new Follower(node));
+        state.memberships().removedBy(removed.members());
+        if (role instanceof Candidate && !state.memberships().mayCampaign()) {
+            become(new Follower(state));
         }
     }
 
@@ -159,9 +159,9 @@ final class RaftEngine implements Engine<Message> {
      */
     private Follower follow(PeerId leader) {
         if (role instanceof Leader) {
-            throw new InvariantViolation("two leaders in term " + node.term() + ": this replica and " + leader);
+            throw new InvariantViolation("two leaders in term " + state.term() + ": this replica and " + leader);
         }
-        Follower follower = role instanceof Follower current ? current : new Follower(node);
+        Follower follower = role instanceof Follower current ? current : new Follower(state);
         if (follower != role) {
             become(follower);
         }
@@ -175,8 +175,10 @@ final class RaftEngine implements Engine<Message> {
      */
     private void onTimeoutNow(PeerId from, Message.TimeoutNow request) {
         follow(from);
-        if (node.isVoter() && !node.isWitness(node.self()) && node.log().last().equals(request.last())) {
-            become(Candidate.afterTransfer(node, from));
+        if (state.isVoter()
+                && !state.isWitness(state.self())
+                && state.log().last().equals(request.last())) {
+            become(Candidate.afterTransfer(state, from));
         }
     }
 
@@ -184,7 +186,7 @@ final class RaftEngine implements Engine<Message> {
         if (role instanceof Candidate candidate && candidate.isPreVote() && candidate.hasMajority()) {
             become(candidate.election());
         } else if (role instanceof Candidate candidate && candidate.hasMajority()) {
-            become(new Leader(node, candidate.predecessor()));
+            become(new Leader(state, candidate.predecessor()));
         }
     }
 
@@ -239,7 +241,7 @@ final class RaftEngine implements Engine<Message> {
     @Override
     public void stepDownAndAbstain(long abstainNanos) {
         if (role instanceof Leader) {
-            become(Follower.abstaining(node, abstainNanos));
+            become(Follower.abstaining(state, abstainNanos));
         }
     }
 
@@ -253,9 +255,9 @@ final class RaftEngine implements Engine<Message> {
     /** Hands over. If no voter has taken over within another election timeout, steps down. */
     @Override
     public void blockedByDisk(long nanos) {
-        if (nanos >= 2 * node.electionTimeoutNanos() && role instanceof Leader) {
-            become(new Follower(node));
-        } else if (nanos >= node.electionTimeoutNanos()) {
+        if (nanos >= 2 * state.electionTimeoutNanos() && role instanceof Leader) {
+            become(new Follower(state));
+        } else if (nanos >= state.electionTimeoutNanos()) {
             resign();
         }
     }
@@ -264,19 +266,19 @@ final class RaftEngine implements Engine<Message> {
     @Override
     public void committedElsewhere(LogPosition position) {
         if (role instanceof Leader
-                || position.index() <= node.commitIndex()
-                || !node.log().contains(position)) {
+                || position.index() <= state.commitIndex()
+                || !state.log().contains(position)) {
             return;
         }
-        node.commitTo(position.index());
-        if (!node.memberships().mayCampaign() && role instanceof Candidate) {
-            become(new Follower(node));
+        state.commitTo(position.index());
+        if (!state.memberships().mayCampaign() && role instanceof Candidate) {
+            become(new Follower(state));
         }
     }
 
     @Override
     public void persisted(long batch) {
-        node.persisted(batch);
+        state.persisted(batch);
         role.persisted();
         countVotes();
     }
@@ -298,31 +300,31 @@ final class RaftEngine implements Engine<Message> {
 
     @Override
     public void snapshotInstalled(SnapshotMeta meta) {
-        Membership before = node.membership();
+        Membership before = state.membership();
         snapshots.installed(meta, role.leader());
-        node.extended();
+        state.extended();
         // The votes so far may be of storages that the new members do not name.
-        if (role instanceof Candidate && (!node.memberships().mayCampaign() || !before.equals(node.membership()))) {
-            become(new Follower(node));
+        if (role instanceof Candidate && (!state.memberships().mayCampaign() || !before.equals(state.membership()))) {
+            become(new Follower(state));
         }
     }
 
     @Override
     public Ready<Message> poll() {
         role.beforePoll();
-        Log.Batch persist = node.drainWrite();
+        Log.Batch persist = state.drainWrite();
         return new Ready<>(
-                node.lastBatch(),
+                state.lastBatch(),
                 persist,
-                node.outbox().takeNow(),
-                node.outbox().takeAfterPersist(),
+                state.outbox().takeNow(),
+                state.outbox().takeAfterPersist(),
                 progress(),
                 role.wakeAtNanos());
     }
 
     /** Returns the previous object if nothing has changed. */
     private Progress progress() {
-        if (node.outbox().hasAnswers() || progress.hasAnswers() || !isCurrent(progress)) {
+        if (state.outbox().hasAnswers() || progress.hasAnswers() || !isCurrent(progress)) {
             progress = newProgress();
         }
         return progress;
@@ -330,10 +332,10 @@ final class RaftEngine implements Engine<Message> {
 
     private boolean isCurrent(Progress progress) {
         return progress.role() == role.role()
-                && progress.epoch() == node.term()
-                && progress.commitIndex() == node.commitIndex()
+                && progress.epoch() == state.term()
+                && progress.commitIndex() == state.commitIndex()
                 && progress.leader().equals(role.leader())
-                && progress.membership().equals(node.membership())
+                && progress.membership().equals(state.membership())
                 && progress.fetch().equals(snapshots.fetch())
                 && progress.successor().equals(role.successor());
     }
@@ -341,13 +343,13 @@ final class RaftEngine implements Engine<Message> {
     private Progress newProgress() {
         return new Progress(
                 role.role(),
-                node.term(),
+                state.term(),
                 role.leader(),
-                node.commitIndex(),
-                node.membership(),
-                node.outbox().takeGrants(),
-                node.outbox().takeReadsRefused(),
-                node.outbox().takeProposalsRefused(),
+                state.commitIndex(),
+                state.membership(),
+                state.outbox().takeGrants(),
+                state.outbox().takeReadsRefused(),
+                state.outbox().takeProposalsRefused(),
                 snapshots.fetch(),
                 role.successor());
     }

@@ -13,14 +13,14 @@ import java.util.Optional;
  * replies, because a reply may arrive after the end of the role that sent the request.
  */
 abstract sealed class RaftRole permits Follower, Candidate, Leader {
-    private final Node node;
+    private final RaftState state;
 
-    RaftRole(Node node) {
-        this.node = node;
+    RaftRole(RaftState state) {
+        this.state = state;
     }
 
-    final Node node() {
-        return node;
+    final RaftState state() {
+        return state;
     }
 
     abstract Role role();
@@ -50,11 +50,11 @@ abstract sealed class RaftRole permits Follower, Candidate, Leader {
     void persisted() {}
 
     void propose(List<Proposal> proposals) {
-        proposals.forEach(node.outbox()::refuse);
+        proposals.forEach(state.outbox()::refuse);
     }
 
     void read(long readId) {
-        node.outbox().refuseRead(readId);
+        state.outbox().refuseRead(readId);
     }
 
     /** Handles the loss of a peer's storage. The votes and acknowledgements of this peer are no longer valid. */
@@ -85,6 +85,6 @@ abstract sealed class RaftRole permits Follower, Candidate, Leader {
     void onReadIndexRefused(Message.ReadIndexRefused reply) {}
 
     void onReadIndexRequest(PeerId from, Message.ReadIndexRequest request) {
-        node.send(from, new Message.ReadIndexRefused(node.term(), request.request()));
+        state.send(from, new Message.ReadIndexRefused(state.term(), request.request()));
     }
 }

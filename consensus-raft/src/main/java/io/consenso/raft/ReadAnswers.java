@@ -6,27 +6,27 @@ import io.consenso.engine.parts.ReadRounds;
 
 /** Sends the leader's answer to a read. The receiver is the follower that forwarded the read, or this replica. */
 final class ReadAnswers implements ReadRounds.Answers {
-    private final Node node;
+    private final RaftState state;
 
-    ReadAnswers(Node node) {
-        this.node = node;
+    ReadAnswers(RaftState state) {
+        this.state = state;
     }
 
     @Override
     public void grant(ReadRounds.Reader reader, long index) {
         if (reader.from().isPresent()) {
-            node.send(reader.from().get(), new Message.ReadIndexReply(node.term(), reader.id(), index));
+            state.send(reader.from().get(), new Message.ReadIndexReply(state.term(), reader.id(), index));
         } else {
-            node.outbox().grant(reader.id(), index);
+            state.outbox().grant(reader.id(), index);
         }
     }
 
     @Override
     public void refuse(ReadRounds.Reader reader) {
         if (reader.from().isPresent()) {
-            node.send(reader.from().get(), new Message.ReadIndexRefused(node.term(), reader.id()));
+            state.send(reader.from().get(), new Message.ReadIndexRefused(state.term(), reader.id()));
         } else {
-            node.outbox().refuseRead(reader.id());
+            state.outbox().refuseRead(reader.id());
         }
     }
 }

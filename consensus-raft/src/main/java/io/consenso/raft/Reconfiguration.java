@@ -15,27 +15,27 @@ import java.util.Set;
  * previous one is committed. A new leader continues where the previous one stopped.
  */
 final class Reconfiguration {
-    private final Node node;
+    private final RaftState state;
     private final Replication replication;
     private long roundEndsAt = Long.MIN_VALUE;
     private long roundTarget;
 
-    Reconfiguration(Node node, Replication replication) {
-        this.node = node;
+    Reconfiguration(RaftState state, Replication replication) {
+        this.state = state;
         this.replication = replication;
     }
 
     /** Begins a change, unless it must be refused. */
     void begin(Membership requested) {
-        if (MembershipChange.refusal(node.membership(), requested).isEmpty()) {
-            append(MembershipChange.begin(node.membership(), requested, nextIndex()));
+        if (MembershipChange.refusal(state.membership(), requested).isEmpty()) {
+            append(MembershipChange.begin(state.membership(), requested, nextIndex()));
         }
     }
 
     /** Appends the next step of the change in progress, if it is due. */
     void advance() {
-        Membership current = node.membership();
-        if (current.change().isEmpty() || current.index() > node.commitIndex()) {
+        Membership current = state.membership();
+        if (current.change().isEmpty() || current.index() > state.commitIndex()) {
             return;
         }
         Change change = current.change().get();
@@ -47,12 +47,12 @@ final class Reconfiguration {
     }
 
     private long nextIndex() {
-        return node.log().lastIndex() + 1;
+        return state.log().lastIndex() + 1;
     }
 
     private void append(Membership next) {
-        node.append(new Entry(
-                next.index(), node.term(), Entry.Kind.MEMBERSHIP, MembershipCodec.encode(node.membership(), next)));
+        state.append(new Entry(
+                next.index(), state.term(), Entry.Kind.MEMBERSHIP, MembershipCodec.encode(state.membership(), next)));
         replication.membershipChanged();
     }
 
@@ -62,20 +62,20 @@ final class Reconfiguration {
      * entries that the log contains when the round starts (4.2.1).
      */
     private boolean canDecide(Set<PeerId> before, Set<PeerId> after) {
-        if (node.now() >= roundEndsAt) {
-            roundEndsAt = node.now() + node.electionTimeoutNanos();
-            roundTarget = node.log().lastIndex();
+        if (state.now() >= roundEndsAt) {
+            roundEndsAt = state.now() + state.electionTimeoutNanos();
+            roundTarget = state.log().lastIndex();
         }
         return after.stream().allMatch(voter -> before.contains(voter) || hasCaughtUp(voter))
                 && Quorum.isMajority(after, this::hasCaughtUp);
     }
 
     private boolean hasCaughtUp(PeerId voter) {
-        return voter.equals(node.self()) || (replication.isActive(voter) && replication.matchOf(voter) >= roundTarget);
+        return voter.equals(state.self()) || (replication.isActive(voter) && replication.matchOf(voter) >= roundTarget);
     }
 
     /** Returns whether the removal of this leader from the voters is committed. */
     boolean isRemoved() {
-        return !node.isVoter() && node.membership().index() <= node.commitIndex();
+        return !state.isVoter() && state.membership().index() <= state.commitIndex();
     }
 }

@@ -25,7 +25,7 @@ final class Recovery {
 
     private Recovery() {}
 
-    static Node recover(Boot boot, RaftOptions options) {
+    static RaftState recover(Boot boot, RaftOptions options) {
         HardState hardState = boot.hardState().map(HardState::decode).orElse(HardState.INITIAL);
         RaftLog log = new RaftLog(boot.log());
         long snapshotEpoch = boot.snapshot().map(SnapshotMeta::epoch).orElse(0L);
@@ -37,7 +37,7 @@ final class Recovery {
                     "the log starts after " + log.floor() + ", but there is no snapshot of the entries before");
         }
         Membership membership = boot.snapshot().map(SnapshotMeta::membership).orElse(boot.initial());
-        Node node = new Node(
+        RaftState state = new RaftState(
                 boot.self(),
                 options,
                 boot.random(),
@@ -47,15 +47,15 @@ final class Recovery {
                 membership,
                 boot.snapshot(),
                 boot.nowNanos());
-        findMemberships(node, boot.log().lastIndexToInspect());
+        findMemberships(state, boot.log().lastIndexToInspect());
         // A fetched snapshot can be durable before the term in which the leader offered it.
         if (snapshotEpoch > hardState.term()) {
-            node.setHardState(snapshotEpoch, Optional.empty());
+            state.setHardState(snapshotEpoch, Optional.empty());
         }
         InvariantViolation.check(
-                log.last().epoch() <= node.term(),
-                "the log ends with term " + log.last().epoch() + ", but the stored term is " + node.term());
-        return node;
+                log.last().epoch() <= state.term(),
+                "the log ends with term " + log.last().epoch() + ", but the stored term is " + state.term());
+        return state;
     }
 
     /**
@@ -63,13 +63,13 @@ final class Recovery {
      * it when this replica leads.
      */
     static Log.Batch continueAlone(Boot boot, RaftOptions options, long storageId) {
-        Node node = recover(boot, options);
-        long index = node.log().lastIndex() + 1;
-        Membership alone = MembershipChange.alone(node.membership(), boot.self(), storageId, index);
-        node.setHardState(node.term() + 1, Optional.empty());
-        node.append(
-                new Entry(index, node.term(), Entry.Kind.MEMBERSHIP, MembershipCodec.encode(node.membership(), alone)));
-        return node.drainWrite();
+        RaftState state = recover(boot, options);
+        long index = state.log().lastIndex() + 1;
+        Membership alone = MembershipChange.alone(state.membership(), boot.self(), storageId, index);
+        state.setHardState(state.term() + 1, Optional.empty());
+        state.append(new Entry(
+                index, state.term(), Entry.Kind.MEMBERSHIP, MembershipCodec.encode(state.membership(), alone)));
+        return state.drainWrite();
     }
 
     /**
@@ -84,12 +84,12 @@ final class Recovery {
     }
 
     /** Reads the log after the snapshot, as far as it can contain changes of the members. */
-    private static void findMemberships(Node node, long lastToInspect) {
-        long last = Math.min(lastToInspect, node.log().lastIndex());
-        long next = node.commitIndex() + 1;
+    private static void findMemberships(RaftState state, long lastToInspect) {
+        long last = Math.min(lastToInspect, state.log().lastIndex());
+        long next = state.commitIndex() + 1;
         while (next <= last) {
-            List<Entry> entries = node.log().entriesFrom(next, READ_BYTES_MAX);
-            entries.forEach(node.memberships()::appended);
+            List<Entry> entries = state.log().entriesFrom(next, READ_BYTES_MAX);
+            entries.forEach(state.memberships()::appended);
             next += entries.size();
         }
     }

@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 
 /** Replicates the leader's log to all peers (3.5). */
 final class Replication {
-    private final Node node;
+    private final RaftState state;
     private final Map<PeerId, PeerProgress> peers = new LinkedHashMap<>();
 
     private final WitnessFeed witnesses;
@@ -30,12 +30,12 @@ final class Replication {
     private long wakeAtNanos = Long.MAX_VALUE;
 
     /** Starts replication. At first it assumes that every peer has the leader's whole log. */
-    Replication(Node node) {
-        this.node = node;
-        long next = node.log().lastIndex() + 1;
-        witnesses = new WitnessFeed(node, this::peer);
-        for (PeerId peer : node.memberships().everyone()) {
-            peers.put(peer, new PeerProgress(peer, node.isWitness(peer), node.options(), next, node.now()));
+    Replication(RaftState state) {
+        this.state = state;
+        long next = state.log().lastIndex() + 1;
+        witnesses = new WitnessFeed(state, this::peer);
+        for (PeerId peer : state.memberships().everyone()) {
+            peers.put(peer, new PeerProgress(peer, state.isWitness(peer), state.options(), next, state.now()));
         }
         membershipChanged();
     }
@@ -56,7 +56,7 @@ final class Replication {
      * the entry that removes them.
      */
     void membershipChanged() {
-        Membership membership = node.membership();
+        Membership membership = state.membership();
         for (PeerProgress peer : peers.values()) {
             if (!membership.contains(peer.peer())) {
                 peer.removedAt(membership.index());
@@ -69,10 +69,10 @@ final class Replication {
                 peers.put(
                         member,
                         PeerProgress.added(
-                                member, node.isWitness(member), node.options(), membership.index(), node.now()));
+                                member, state.isWitness(member), state.options(), membership.index(), state.now()));
             }
         }
-        peers.remove(node.self());
+        peers.remove(state.self());
     }
 
     Collection<PeerProgress> peers() {
@@ -91,7 +91,7 @@ final class Replication {
     void heard(PeerId from) {
         PeerProgress peer = peers.get(from);
         if (peer != null) {
-            peer.heard(node.now());
+            peer.heard(state.now());
         }
     }
 
@@ -105,13 +105,13 @@ final class Replication {
         PeerProgress peer = peer(member);
         return peer.mode() == PeerProgress.Mode.REPLICATE
                 && peer.hasAcknowledged()
-                && node.now() - peer.heardAt() < node.electionTimeoutNanos() / 2;
+                && state.now() - peer.heardAt() < state.electionTimeoutNanos() / 2;
     }
 
     /** Returns the highest value that a majority of the voters has reached. */
     long majorityReached(ToLongFunction<PeerProgress> value, long own) {
         long reached = Long.MAX_VALUE;
-        for (List<PeerId> voters : node.quorum().voterSets()) {
+        for (List<PeerId> voters : state.quorum().voterSets()) {
             reached = Math.min(reached, majorityReached(voters, value, own));
         }
         return reached;
@@ -123,7 +123,7 @@ final class Replication {
         }
         for (int i = 0; i < values.length; i++) {
             PeerId voter = voters.get(i);
-            values[i] = voter.equals(node.self()) ? own : value.applyAsLong(peer(voter));
+            values[i] = voter.equals(state.self()) ? own : value.applyAsLong(peer(voter));
         }
         Arrays.sort(values);
         return values[(values.length - 1) / 2];
@@ -137,12 +137,12 @@ final class Replication {
     void replicate() {
         witnesses.beforePoll();
         wakeAtNanos = Long.MAX_VALUE;
-        boolean isQuiet = node.log().lastIndex() == node.commitIndex();
+        boolean isQuiet = state.log().lastIndex() == state.commitIndex();
         for (PeerProgress peer : peers.values()) {
             replicate(peer);
             long commit = knownCommit(peer);
             if (isQuiet && commit > peer.sentCommit()) {
-                node.send(peer.peer(), new Message.CommitNotice(node.term(), commit));
+                state.send(peer.peer(), new Message.CommitNotice(state.term(), commit));
                 peer.commitSent(commit);
             }
         }
@@ -156,12 +156,12 @@ final class Replication {
         long last = witnesses.lastFor(peer);
         if (peer.mayAppend(last) && isBehindLog(peer)) {
             offer(peer);
-        } else if (peer.mayAppend(last) && !node.quorum().others().contains(peer.peer())) {
+        } else if (peer.mayAppend(last) && !state.quorum().others().contains(peer.peer())) {
             replicateInSteps(peer, last);
         } else {
             boolean isLoaded = true;
             while (isLoaded && peer.mayAppend(last)) {
-                isLoaded = !appendNext(peer, last, node.options().entriesBytesMax())
+                isLoaded = !appendNext(peer, last, state.options().entriesBytesMax())
                         .isEmpty();
             }
         }
@@ -169,16 +169,18 @@ final class Replication {
 
     private void replicateInSteps(PeerProgress peer, long last) {
         CatchUpPace pace = peer.pace();
-        if (pace.tryBeginStep(node.log().lastIndex(), node.now())) {
-            long until = node.log()
-                    .load(peer.next(), Math.min(pace.leftBytes(), node.options().inFlightBytesMax()));
+        if (pace.tryBeginStep(state.log().lastIndex(), state.now())) {
+            long until = state.log()
+                    .load(
+                            peer.next(),
+                            Math.min(pace.leftBytes(), state.options().inFlightBytesMax()));
             if (until <= peer.next()) {
                 // The runtime polls when it has read the entries. The step then begins again.
                 pace.interrupt();
                 return;
             }
             while (peer.mayAppend(last) && pace.leftBytes() > 0 && peer.next() < until) {
-                long bytesMax = Math.min(pace.leftBytes(), node.options().entriesBytesMax());
+                long bytesMax = Math.min(pace.leftBytes(), state.options().entriesBytesMax());
                 pace.transferred(appendNext(peer, last, bytesMax));
             }
             if (peer.next() >= until) {
@@ -192,7 +194,7 @@ final class Replication {
 
     /** Sends one message with the next entries up to index {@code last}, and returns them. Sends none while they are read. */
     private List<Entry> appendNext(PeerProgress peer, long last, long bytesMax) {
-        List<Entry> entries = node.log().loadedFrom(peer.next(), bytesMax);
+        List<Entry> entries = state.log().loadedFrom(peer.next(), bytesMax);
         if (entries.isEmpty()) {
             return entries;
         }
@@ -203,44 +205,45 @@ final class Replication {
     }
 
     private boolean isBehindLog(PeerProgress peer) {
-        return peer.next() <= node.log().floor().index();
+        return peer.next() <= state.log().floor().index();
     }
 
     private void append(PeerProgress peer, List<Entry> entries) {
         long previous = peer.next() - 1;
-        LogPosition position = new LogPosition(previous, node.log().termAt(previous));
-        node.send(peer.peer(), new Message.Append(node.term(), position, node.commitIndex(), entries));
+        LogPosition position = new LogPosition(previous, state.log().termAt(previous));
+        state.send(peer.peer(), new Message.Append(state.term(), position, state.commitIndex(), entries));
         if (!entries.isEmpty()) {
-            peer.sent(previous + entries.size(), Entry.sizeOf(entries), node.now());
+            peer.sent(previous + entries.size(), Entry.sizeOf(entries), state.now());
         }
-        peer.commitSent(Math.min(node.commitIndex(), previous + entries.size()));
+        peer.commitSent(Math.min(state.commitIndex(), previous + entries.size()));
     }
 
     /** Offers the newest snapshot. It covers all compacted entries, because the log is never compacted beyond it. */
     private void offer(PeerProgress peer) {
-        SnapshotMeta meta = node.snapshot()
+        SnapshotMeta meta = state.snapshot()
                 .orElseThrow(() -> new InvariantViolation("the log is compacted, but there is no snapshot"));
         InvariantViolation.check(
-                meta.index() >= node.log().floor().index(),
-                () -> "the log is compacted to " + node.log().floor() + ", the newest snapshot ends at "
+                meta.index() >= state.log().floor().index(),
+                () -> "the log is compacted to " + state.log().floor() + ", the newest snapshot ends at "
                         + meta.index());
         if (meta.index() <= peer.lastWanted()) {
-            node.send(peer.peer(), new Message.SnapshotOffer(node.term(), meta));
-            peer.offered(node.now());
+            state.send(peer.peer(), new Message.SnapshotOffer(state.term(), meta));
+            peer.offered(state.now());
         }
     }
 
     void heartbeat(long round) {
-        peers.values().removeIf(peer -> peer.isForgotten(node.commitIndex(), node.now(), node.electionTimeoutNanos()));
+        peers.values()
+                .removeIf(peer -> peer.isForgotten(state.commitIndex(), state.now(), state.electionTimeoutNanos()));
         for (PeerProgress peer : peers.values()) {
-            node.send(peer.peer(), new Message.Heartbeat(node.term(), knownCommit(peer), round));
+            state.send(peer.peer(), new Message.Heartbeat(state.term(), knownCommit(peer), round));
             peer.commitSent(knownCommit(peer));
         }
     }
 
     /** Returns the commit index, limited to the entries that the peer has acknowledged. */
     private long knownCommit(PeerProgress peer) {
-        return Math.min(node.commitIndex(), peer.match());
+        return Math.min(state.commitIndex(), peer.match());
     }
 
     /**
@@ -252,11 +255,11 @@ final class Replication {
         if (peer == null) {
             return false;
         }
-        if (index > node.log().lastIndex()) {
+        if (index > state.log().lastIndex()) {
             throw new InvariantViolation(from + " acknowledges " + index + ", but the log ends at "
-                    + node.log().lastIndex());
+                    + state.log().lastIndex());
         }
-        return peer.accepted(index, node.log().floor().index() + 1, node.now());
+        return peer.accepted(index, state.log().floor().index() + 1, state.now());
     }
 
     /**
@@ -269,10 +272,10 @@ final class Replication {
             return;
         }
         LogPosition conflict = reply.conflict();
-        if (peer.mayRewindTo(conflict.index() + 1) && node.log().contains(conflict)) {
+        if (peer.mayRewindTo(conflict.index() + 1) && state.log().contains(conflict)) {
             peer.rewindTo(conflict.index() + 1);
         } else {
-            long match = node.log().lastWithTermAtMost(conflict.index(), conflict.epoch());
+            long match = state.log().lastWithTermAtMost(conflict.index(), conflict.epoch());
             peer.probeFrom(Math.min(reply.previousIndex(), match + 1));
         }
     }
@@ -287,11 +290,11 @@ final class Replication {
             return;
         }
         peer.answered(round);
-        peer.resumeIfComplete(node.log().lastIndex(), node.now());
-        if (!peer.isStalled(node.now())) {
+        peer.resumeIfComplete(state.log().lastIndex(), state.now());
+        if (!peer.isStalled(state.now())) {
             return;
         }
-        peer.retry(node.now());
+        peer.retry(state.now());
         if (peer.mode() == PeerProgress.Mode.SNAPSHOT || isBehindLog(peer)) {
             offer(peer);
         } else if (peer.mode() == PeerProgress.Mode.REPLICATE) {
@@ -311,7 +314,7 @@ final class Replication {
             peers.put(
                     id,
                     new PeerProgress(
-                            id, lost.isWitness(), node.options(), node.log().lastIndex(), node.now()));
+                            id, lost.isWitness(), state.options(), state.log().lastIndex(), state.now()));
         }
     }
 
@@ -320,7 +323,7 @@ final class Replication {
         PeerProgress peer = peers.get(id);
         if (peer != null && peer.mode() == PeerProgress.Mode.REPLICATE) {
             peer.probe();
-            peer.retry(node.now());
+            peer.retry(state.now());
         }
     }
 }

@@ -11,16 +11,16 @@ import java.util.Optional;
 
 /** Compacts the log after a snapshot (5), and chooses the snapshot that this replica fetches. */
 final class Snapshots {
-    private final Node node;
+    private final RaftState state;
     private Optional<Fetch> fetch = Optional.empty();
 
-    Snapshots(Node node) {
-        this.node = node;
+    Snapshots(RaftState state) {
+        this.state = state;
     }
 
     /** Returns the snapshot to fetch. It is empty if the log has caught up in the meantime. */
     Optional<Fetch> fetch() {
-        if (fetch.isPresent() && fetch.get().meta().index() <= node.commitIndex()) {
+        if (fetch.isPresent() && fetch.get().meta().index() <= state.commitIndex()) {
             fetch = Optional.empty();
         }
         return fetch;
@@ -28,10 +28,10 @@ final class Snapshots {
 
     /** Handles a snapshot offer from the leader. A snapshot contains only committed entries. */
     void offered(PeerId leader, SnapshotMeta meta) {
-        if (node.log().contains(meta.position())) {
-            node.commitTo(meta.index());
+        if (state.log().contains(meta.position())) {
+            state.commitTo(meta.index());
         }
-        if (meta.index() <= node.commitIndex()) {
+        if (meta.index() <= state.commitIndex()) {
             reportInstalled(leader);
         } else if (!isLateOffer(leader, meta)) {
             fetch = Optional.of(new Fetch(leader, meta));
@@ -56,17 +56,17 @@ final class Snapshots {
      * writes so far are.
      */
     private void reportInstalled(PeerId leader) {
-        node.sendAfterPersist(leader, new Message.SnapshotInstalled(node.term(), node.commitIndex()));
+        state.sendAfterPersist(leader, new Message.SnapshotInstalled(state.term(), state.commitIndex()));
     }
 
     void taken(SnapshotMeta meta, long compactTo) {
         InvariantViolation.check(
-                meta.index() <= node.commitIndex(),
-                "a snapshot ends at " + meta.index() + ", but the commit index is " + node.commitIndex());
-        node.hasSnapshot(meta);
+                meta.index() <= state.commitIndex(),
+                "a snapshot ends at " + meta.index() + ", but the commit index is " + state.commitIndex());
+        state.hasSnapshot(meta);
         long index = Math.min(compactTo, meta.index());
-        if (index > node.log().floor().index()) {
-            node.log().compactTo(new LogPosition(index, node.log().termAt(index)));
+        if (index > state.log().floor().index()) {
+            state.log().compactTo(new LogPosition(index, state.log().termAt(index)));
         }
     }
 
@@ -75,20 +75,20 @@ final class Snapshots {
      * position. Otherwise the whole log is dropped (5, figure 5.3).
      */
     void installed(SnapshotMeta meta, Optional<PeerId> leader) {
-        RaftLog log = node.log();
+        RaftLog log = state.log();
         if (meta.index() > log.floor().index()) {
             if (log.contains(meta.position())) {
                 log.compactTo(meta.position());
             } else {
                 InvariantViolation.check(
-                        meta.index() > node.commitIndex() && !leader.equals(Optional.of(node.self())),
+                        meta.index() > state.commitIndex() && !leader.equals(Optional.of(state.self())),
                         "the snapshot of " + meta.position() + " contradicts committed entries of this replica");
                 log.resetTo(meta.position());
-                node.memberships().resetTo(meta.membership());
+                state.memberships().resetTo(meta.membership());
             }
-            node.hasSnapshot(meta);
-            node.commitTo(meta.index());
+            state.hasSnapshot(meta);
+            state.commitTo(meta.index());
         }
-        leader.filter(peer -> !peer.equals(node.self())).ifPresent(this::reportInstalled);
+        leader.filter(peer -> !peer.equals(state.self())).ifPresent(this::reportInstalled);
     }
 }

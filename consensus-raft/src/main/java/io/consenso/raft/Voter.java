@@ -8,16 +8,16 @@ import java.util.Optional;
 
 /** Answers requests for votes and pre-votes. */
 final class Voter {
-    private final Node node;
+    private final RaftState state;
 
-    Voter(Node node) {
-        this.node = node;
+    Voter(RaftState state) {
+        this.state = state;
     }
 
     /** Grants a pre-vote if this replica has no live leader and the candidate's log is up to date (9.6). */
     void onRequestPreVote(PeerId from, Message.RequestPreVote request, RaftRole role) {
         boolean granted = !role.hasLiveLeader() && isUpToDate(request.last());
-        node.send(from, new Message.PreVoteReply(node.term(), granted));
+        state.send(from, new Message.PreVoteReply(state.term(), granted));
         if (granted) {
             role.grantedPreVote(from, request);
         } else {
@@ -30,23 +30,23 @@ final class Voter {
      * The vote is durable before the reply is sent.
      */
     void onRequestVote(PeerId from, Message.ElectionRequest request, RaftRole role) {
-        boolean isFree = node.vote().isEmpty() && role.leader().isEmpty();
-        boolean isRepeated = node.vote().equals(Optional.of(from));
+        boolean isFree = state.vote().isEmpty() && role.leader().isEmpty();
+        boolean isRepeated = state.vote().equals(Optional.of(from));
         if (!(isFree || isRepeated) || !isUpToDate(request.last())) {
-            node.send(from, new Message.VoteReply(node.term(), false));
+            state.send(from, new Message.VoteReply(state.term(), false));
             return;
         }
         if (isFree) {
-            node.setHardState(node.term(), Optional.of(from));
+            state.setHardState(state.term(), Optional.of(from));
         }
         if (role instanceof Follower follower) {
             follower.restartElectionTimer();
         }
-        node.sendAfterPersist(from, new Message.VoteReply(node.term(), true));
+        state.sendAfterPersist(from, new Message.VoteReply(state.term(), true));
     }
 
     private boolean isUpToDate(LogPosition theirs) {
-        LogPosition ours = node.log().last();
+        LogPosition ours = state.log().last();
         return theirs.epoch() > ours.epoch() || (theirs.epoch() == ours.epoch() && theirs.index() >= ours.index());
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * the voters with data. See {@link OldEntries} and {@link WitnessPace}.
  */
 final class WitnessFeed {
-    private final Node node;
+    private final RaftState state;
     private final Function<PeerId, PeerProgress> peers;
     private final OldEntries old;
     private final WitnessPace pace;
@@ -22,16 +22,16 @@ final class WitnessFeed {
     /**
      * @param peers returns the progress of another voter
      */
-    WitnessFeed(Node node, Function<PeerId, PeerProgress> peers) {
-        this.node = node;
+    WitnessFeed(RaftState state, Function<PeerId, PeerProgress> peers) {
+        this.state = state;
         this.peers = peers;
-        old = new OldEntries(node.options().heartbeatInterval().toNanos(), node.now());
-        pace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
+        old = new OldEntries(state.options().heartbeatInterval().toNanos(), state.now());
+        pace = new WitnessPace(old, state.electionTimeoutNanos(), state.now());
     }
 
     /** Lets the entries age. Call this in every poll. */
     void beforePoll() {
-        old.update(node.log().lastIndex(), node.now());
+        old.update(state.log().lastIndex(), state.now());
     }
 
     /** Forgets a peer that is removed or has lost its storage. */
@@ -41,7 +41,7 @@ final class WitnessFeed {
 
     /** Returns the last index that the peer may receive. */
     long lastFor(PeerProgress peer) {
-        return peer.isWitness() ? lastForWitnesses() : node.log().lastIndex();
+        return peer.isWitness() ? lastForWitnesses() : state.log().lastIndex();
     }
 
     /** Returns the entries in the form in which the peer receives them. */
@@ -53,21 +53,21 @@ final class WitnessFeed {
     private long lastForWitnesses() {
         long everywhere = Long.MAX_VALUE;
         long anywhere = 0;
-        List<PeerId> withData = node.quorum().voterSets().stream()
+        List<PeerId> withData = state.quorum().voterSets().stream()
                 .flatMap(List::stream)
-                .filter(voter -> !node.isWitness(voter))
+                .filter(voter -> !state.isWitness(voter))
                 .toList();
         for (PeerId voter : withData) {
-            boolean isSelf = voter.equals(node.self());
+            boolean isSelf = voter.equals(state.self());
             long stored =
-                    isSelf ? node.log().durableIndex() : peers.apply(voter).match();
-            long heardAt = isSelf ? node.now() : peers.apply(voter).heardAt();
-            pace.stored(voter, stored, node.now());
+                    isSelf ? state.log().durableIndex() : peers.apply(voter).match();
+            long heardAt = isSelf ? state.now() : peers.apply(voter).heardAt();
+            pace.stored(voter, stored, state.now());
             anywhere = Math.max(anywhere, stored);
-            everywhere = Math.min(everywhere, stored < old.last() ? pace.limit(voter, heardAt, node.now()) : stored);
+            everywhere = Math.min(everywhere, stored < old.last() ? pace.limit(voter, heardAt, state.now()) : stored);
         }
         long last = Math.min(everywhere, anywhere);
-        pace.released(last, node.now());
+        pace.released(last, state.now());
         return last;
     }
 }

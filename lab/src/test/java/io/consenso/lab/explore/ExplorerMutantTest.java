@@ -31,8 +31,8 @@ class ExplorerMutantTest {
                             "read-with-promises-of-the-old-voters",
                             "A leader reads only with promises of the voters that decide next.",
                             "consensus-paxos/Leading.java",
-                            "return hasPromises() && node().chosen()",
-                            "return node().chosen()"),
+                            "return hasPromises() && state().chosen()",
+                            "return state().chosen()"),
                     "grow-3-5 paxos leader-mute",
                     "linearizability"),
             new Planted(

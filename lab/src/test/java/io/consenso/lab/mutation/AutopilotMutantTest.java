@@ -10,9 +10,9 @@ final class AutopilotMutantTest extends MutantTest {
     private static final Mutant MUTANT = new Mutant(
             "silence-removes",
             "A wanted member that is silent stays.",
-            "consensus-api/Steering.java",
-            "!wanted.contains(peer) && !conditions.isHealthy(peer)",
-            "!conditions.isHealthy(peer)");
+            "consensus-api/MembershipReconciler.java",
+            "!wanted.contains(peer) && !peerHealth.isHealthy(peer)",
+            "!peerHealth.isHealthy(peer)");
 
     AutopilotMutantTest() {
         super(TestedRaft.class, List.of(MUTANT), AutopilotProbe.class);

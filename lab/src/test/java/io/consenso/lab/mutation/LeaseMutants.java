@@ -44,7 +44,7 @@ final class LeaseMutants {
                 mutant(
                         "restart-makes-entries-old",
                         "After a restart, the age of entries is unknown.",
-                        "raft/Node",
+                        "raft/RaftState",
                         "electionTimeoutNanos, random); extendedAt = nowNanos;",
                         "electionTimeoutNanos, random);",
                         "afterARestartAllEntriesCountAsNew"),
@@ -52,7 +52,7 @@ final class LeaseMutants {
                         "fetched-entries-are-old",
                         "A fetched snapshot may contain recent entries.",
                         "raft/RaftEngine",
-                        "node.extended();",
+                        "state.extended();",
                         "",
                         "theEntriesOfAFetchedSnapshotCountAsNew"));
     }

@@ -28,7 +28,7 @@ final class MembershipMutants {
                         "A witness receives only what a voter with data has on disk.",
                         "raft/WitnessFeed",
                         "long last = Math.min(everywhere, anywhere);",
-                        "long last = Math.min(everywhere, node.log().lastIndex());",
+                        "long last = Math.min(everywhere, state.log().lastIndex());",
                         "WitnessScenarioTest#theWitnessHasNothingThatTheLeaderCanLose"),
                 mutant(
                         "witness-becomes-a-voter-with-data",
@@ -48,8 +48,8 @@ final class MembershipMutants {
                         "joint-commit-by-old-voters",
                         "During a joint change, a majority of the new voters stores each entry, too (4.3).",
                         "raft/Replication",
-                        "for (List<PeerId> voters : node.quorum().voterSets()) {",
-                        "for (List<PeerId> voters : node.quorum().voterSets().subList(0, 1)) {",
+                        "for (List<PeerId> voters : state.quorum().voterSets()) {",
+                        "for (List<PeerId> voters : state.quorum().voterSets().subList(0, 1)) {",
                         "MembershipScenarioTest#r10_aJointChangeNeedsBothMajorities"),
                 mutant(
                         "members-used-when-committed",
@@ -61,7 +61,7 @@ final class MembershipMutants {
                 mutant(
                         "truncated-change-kept",
                         "If the entry of a change is truncated, the change is undone (4.1).",
-                        "raft/Node",
+                        "raft/RaftState",
                         "memberships.truncatedFrom(index);",
                         "",
                         "MembershipScenarioTest#r11_s39_theChangeOfADeposedLeaderIsUndoneWithItsEntry"),
@@ -69,7 +69,7 @@ final class MembershipMutants {
                         "members-of-a-snapshot-ignored",
                         "A snapshot that replaces the log also replaces the members.",
                         "raft/Snapshots",
-                        "node.memberships().resetTo(meta.membership());",
+                        "state.memberships().resetTo(meta.membership());",
                         "",
                         "MembershipScenarioTest#s33_aSnapshotReplacesAnUncommittedMembership"),
                 mutant(
@@ -83,21 +83,21 @@ final class MembershipMutants {
                         "members-forgotten-at-restart",
                         "A restarted replica uses the members in its log.",
                         "raft/Recovery",
-                        "findMemberships(node, boot.log().lastIndexToInspect());",
+                        "findMemberships(state, boot.log().lastIndexToInspect());",
                         "",
                         "MembershipScenarioTest#r36_aRestartedReplicaUsesTheMembersInItsLog"),
                 mutant(
                         "new-voters-alone-before-the-joint-change-is-committed",
                         "The new voters decide alone only after the joint change is committed (4.3).",
                         "raft/Reconfiguration",
-                        "if (current.change().isEmpty() || current.index() > node.commitIndex()) {",
+                        "if (current.change().isEmpty() || current.index() > state.commitIndex()) {",
                         "if (current.change().isEmpty()) {",
                         "MembershipScenarioTest#r10_aJointChangeNeedsBothMajorities"),
                 mutant(
                         "change-before-the-no-op",
                         "A leader begins a change only after it has committed an entry of its own term (errata to 4.1).",
                         "raft/Leader",
-                        "if (node().commitIndex() >= noopIndex && successor == null",
+                        "if (state().commitIndex() >= noopIndex && successor == null",
                         "if (successor == null",
                         "MembershipScenarioTest#r10_s12_aNewLeaderChangesNothingBeforeItsNoOpIsCommitted"),
                 mutant(
@@ -132,7 +132,7 @@ final class MembershipMutants {
                         "late-founder-of-raft-commits-unnamed",
                         "A voter counts only once it has stored the entry that names it.",
                         "raft/Leader",
-                        "reached < node().membership().index()",
+                        "reached < state().membership().index()",
                         "false",
                         "CountedStorageTest#aLateFounderOfRaftCommitsNoCommandBeforeItHasStoredThatItCounts"));
     }
@@ -186,7 +186,7 @@ final class MembershipMutants {
                         "proposal-without-promises-of-the-new-voters",
                         "A leader proposes in the slots of new voters only after their promises.",
                         "paxos/Leading",
-                        "&& promises.satisfy(node().quorumsAt(nextSlot));",
+                        "&& promises.satisfy(state().quorumsAt(nextSlot));",
                         ";",
                         "MembershipProposerTest#p18_aLeaderProposesInTheSlotsOfNewVotersOnlyAfterTheirPromises"),
                 mutant(
@@ -194,7 +194,7 @@ final class MembershipMutants {
                         "The old voters leave only when enough new ones durably know what the old ones have decided.",
                         "paxos/MembershipProposer",
                         "if (isKnownToNewVoters(last)) {",
-                        "if (node.chosen() >= last) {",
+                        "if (state.chosen() >= last) {",
                         "MembershipProposerTest#oldVotersMayLeaveOnlyWhenNewOnesKnowWhatTheyDecided"),
                 mutant(
                         "step-of-a-replaced-change-counted",
@@ -256,8 +256,8 @@ final class MembershipMutants {
                         "authority-without-promises-of-the-new-voters",
                         "A leader reads only with promises of the voters that decide next.",
                         "paxos/Leading",
-                        "return hasPromises() && node().chosen()",
-                        "return node().chosen()",
+                        "return hasPromises() && state().chosen()",
+                        "return state().chosen()",
                         "LeaderAuthorityTest#aReadWaitsForThePromisesOfTheNewVotersAndForTheirVotes"),
                 mutant(
                         "authority-before-the-slots-of-a-late-promise",
@@ -270,14 +270,14 @@ final class MembershipMutants {
                         "hand-over-without-authority",
                         "A leader hands over only when no earlier leader can have a lease.",
                         "paxos/Leading",
-                        "if (hasAuthority()) { handOver",
-                        "if (hasPromises()) { handOver",
+                        "if (hasAuthority()) { transfer",
+                        "if (hasPromises()) { transfer",
                         "LeaderAuthorityTest#aLeaderHandsOverOnlyWhenItKnowsWhatTheNewVotersHaveChosen"),
                 mutant(
                         "quorum-read-counts-a-name",
                         "A replica with a new storage does not answer its own quorum read for the lost one.",
                         "paxos/QuorumReads",
-                        "if (node.isVoter()) {",
+                        "if (state.isVoter()) {",
                         "{",
                         "LeaderAuthorityTest#aQuorumReadDoesNotCountAReplicaThatOnlyHasTheNameOfAVoter"),
                 mutant(
@@ -291,20 +291,20 @@ final class MembershipMutants {
                         "witness-knows-more-than-the-new-voters",
                         "A leader without a vote tells a witness only what a voter with data knows.",
                         "paxos/WitnessFeed",
-                        "node.isVoter() ? node.durableChosen() : 0;",
-                        "node.durableChosen();",
+                        "state.isVoter() ? state.durableChosen() : 0;",
+                        "state.durableChosen();",
                         "ChangeWithWitnessTest#aLeaderThatLeavesTellsTheWitnessOnlyWhatANewVoterWithDataKnows"),
                 mutant(
                         "repeated-vote-reports-more-than-is-stored",
                         "A vote reports only chosen slots that the voter still knows after a restart.",
                         "paxos/Acceptor",
-                        "node.storeChosen();",
+                        "state.storeChosen();",
                         "",
                         "PhaseTwoScenarioTest#aRepeatedVoteReportsOnlyChosenSlotsThatARestartKeeps"),
                 mutant(
                         "end-of-the-old-voters-not-stored",
                         "A new voter reports only what it would still know after a restart.",
-                        "paxos/Node",
+                        "paxos/PaxosState",
                         "isWatermarkDue = true;",
                         "",
                         "MembershipProposerTest#theEndOfTheOldVotersIsStoredAtOnce"),
@@ -312,7 +312,7 @@ final class MembershipMutants {
                         "late-founder-of-paxos-votes-unnamed",
                         "An acceptor votes only once it knows that the members name it.",
                         "paxos/Acceptor",
-                        "!node.configurations().isIn()",
+                        "!state.configurations().isIn()",
                         "false",
                         "CountedStorageTest#aLateFounderOfPaxosAcceptsNoCommandBeforeItKnowsThatItCounts"));
     }

@@ -10,7 +10,7 @@ final class PartitionMutantTest extends MutantTest {
     private static final Mutant MUTANT = new Mutant(
             "deletes-on-the-word-of-the-directory",
             "A node deletes data only after the partition has committed the removal.",
-            "consensus-partitions/Removals.java",
+            "consensus-partitions/DeletionGuard.java",
             "answer != null && isProof(answer, held.replica(), duty);",
             "duty.hasIdentity();");
 

@@ -25,7 +25,8 @@ final class PaxosMutants {
                         MembershipMutants.paxos(),
                         RepairMutants.paxos(),
                         LeaseMutants.ofPaxos(),
-                        LeaseMutants.of("paxos/HandOver", "p19_aLeaseLastsFromTheTimeWhenTheHeartbeatWasSent"))
+                        LeaseMutants.of(
+                                "paxos/LeadershipTransfer", "p19_aLeaseLastsFromTheTimeWhenTheHeartbeatWasSent"))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -44,24 +45,24 @@ final class PaxosMutants {
                 mutant(
                         "ballot-used-twice",
                         "A proposer never uses a ballot twice.",
-                        "Node",
+                        "PaxosState",
                         "long round = 1 + Math.max(Ballot.round(promised()), roundSeen);",
                         "long round = Math.max(1, Math.max(Ballot.round(promised()), roundSeen));"),
                 mutant(
                         "ballot-raised-without-phase-one",
                         "Every ballot needs its own phase 1.",
                         "Proposer",
-                        "raiseAt = node.now() + node.delays().timeoutNanos() + retryDelayNanos(); become(new Preparing(node, learner));",
+                        "raiseAt = state.now() + state.delays().timeoutNanos() + retryDelayNanos(); become(new Preparing(state, learner));",
                         """
-                        var raised = new io.consenso.paxos.internal.quorum.Promises(node.newBallot(), node.chosen() + 1);
-                        node.promise(raised.ballot());
-                        become(new Leading(node, learner, acceptor, raised));
+                        var raised = new io.consenso.paxos.internal.quorum.Promises(state.newBallot(), state.chosen() + 1);
+                        state.promise(raised.ballot());
+                        become(new Leading(state, learner, acceptor, raised));
                         """),
                 mutant(
                         "ballot-of-another-obeyed",
                         "Only its owner uses a ballot.",
                         "PaxosEngine",
-                        "!node.configurations().isOwner(from, message.ballot())",
+                        "!state.configurations().isOwner(from, message.ballot())",
                         "false",
                         "PhaseTwoScenarioTest#p25_aMessageUnderTheBallotOfAnotherMemberIsIgnored"),
                 mutant(
@@ -93,25 +94,25 @@ final class PaxosMutants {
                         "message-of-a-lower-ballot-accepted",
                         "Messages with a ballot below the promised one are refused.",
                         "Acceptor",
-                        "if (message.ballot() < node.promised()) {",
+                        "if (message.ballot() < state.promised()) {",
                         "if (message.ballot() < 0) {"),
                 mutant(
                         "promise-without-what-is-chosen",
                         "A promise contains the slot up to which the log is chosen.",
                         "Acceptor",
-                        "prepare.ballot(), node.chosen(), first, last,",
+                        "prepare.ballot(), state.chosen(), first, last,",
                         "prepare.ballot(), 0, first, last,"),
                 mutant(
                         "promise-omits-a-vote",
                         "A promise contains every vote above the chosen slots.",
                         "Acceptor",
-                        "long cursor = Math.max(first, node.chosen() + 1);",
-                        "long cursor = Math.max(first, node.chosen() + 2);"),
+                        "long cursor = Math.max(first, state.chosen() + 1);",
+                        "long cursor = Math.max(first, state.chosen() + 2);"),
                 mutant(
                         "promise-omits-lost-votes",
                         "A promise reports votes that can no longer be read.",
                         "Acceptor",
-                        "node.records().faulty(Math.max(first, node.chosen() + 1), last)",
+                        "state.records().faulty(Math.max(first, state.chosen() + 1), last)",
                         "List.of()",
                         "RotScenarioTest#p29_aDamagedVoteIsReportedAsDamaged"),
                 mutant(
@@ -186,13 +187,13 @@ final class PaxosMutants {
                         "own-votes-are-no-evidence",
                         "A new leader's own votes are evidence like those of others.",
                         "Preparing",
-                        "node().records().entries(promises.first(), Long.MAX_VALUE, Long.MAX_VALUE),",
+                        "state().records().entries(promises.first(), Long.MAX_VALUE, Long.MAX_VALUE),",
                         "java.util.List.of(),"),
                 mutant(
                         "leads-before-it-knows-what-is-chosen",
                         "A candidate learns all chosen values that its voters know before it leads.",
                         "Preparing",
-                        "&& node().chosen() >= promises.chosen()",
+                        "&& state().chosen() >= promises.chosen()",
                         ""),
                 mutant(
                         "commands-before-the-take-over",
@@ -205,7 +206,7 @@ final class PaxosMutants {
                         "next-slot-by-evidence-alone",
                         "The next slot is above all chosen slots, even if the promises contain no votes.",
                         "Leading",
-                        "nextSlot = node.chosen() + 1; takeOverTo = Math.max(node.records().last(), promises.last());",
+                        "nextSlot = state.chosen() + 1; takeOverTo = Math.max(state.records().last(), promises.last());",
                         "nextSlot = promises.last() + 1; takeOverTo = promises.last();"),
                 mutant(
                         "late-promise-raises-no-floor",
@@ -218,16 +219,16 @@ final class PaxosMutants {
                         "beyond-alpha",
                         "A leader proposes at most alpha slots beyond the chosen ones.",
                         "Leading",
-                        "return slot <= node().chosen() + node().options().slotsMax();",
-                        "return slot <= node().chosen() + node().options().slotsMax() + 1;",
+                        "return slot <= state().chosen() + state().options().slotsMax();",
+                        "return slot <= state().chosen() + state().options().slotsMax() + 1;",
                         "PhaseTwoScenarioTest#aLeaderProposesAtMostAlphaSlotsBeyondTheChosenOnes"));
     }
 
     private static List<Mutant> votes() {
         return List.of(
                 mutant("vote-is-no-promise", "A vote is also a promise.", "PaxosEngine", """
-                        if (message.ballot() > node.promised()) {
-                            stepDownOnHigherPromise(() -> node.promise(message.ballot()));
+                        if (message.ballot() > state.promised()) {
+                            stepDownOnHigherPromise(() -> state.promise(message.ballot()));
                         }
                         proposer.onLeaderContact(from);
                         if (message instanceof Message.Accept accept) {
@@ -237,12 +238,12 @@ final class PaxosMutants {
                         if (message instanceof Message.Accept accept) {
                             for (io.consenso.spi.Entry entry : accept.entries()) {
                                 long slot = entry.index();
-                                if (!learner.knows(slot) && node.records().ballotAt(slot) <= entry.epoch()) {
-                                    if (node.records().ballotAt(slot) < entry.epoch()) {
-                                        node.records().put(entry);
+                                if (!learner.knows(slot) && state.records().ballotAt(slot) <= entry.epoch()) {
+                                    if (state.records().ballotAt(slot) < entry.epoch()) {
+                                        state.records().put(entry);
                                     }
-                                    node.sendAfterPersist(from, new Message.Accepted(
-                                            accept.ballot(), node.chosen(), List.of(new Message.Slots(slot, slot))));
+                                    state.sendAfterPersist(from, new Message.Accepted(
+                                            accept.ballot(), state.chosen(), List.of(new Message.Slots(slot, slot))));
                                 }
                             }
                         """),
@@ -250,8 +251,8 @@ final class PaxosMutants {
                         "vote-not-kept",
                         "A replica that has reported a vote has stored the value.",
                         "Acceptor",
-                        "if (node.records().ballotAt(slot) != entry.epoch()) {",
-                        "if (node.records().ballotAt(slot) == io.consenso.paxos.internal.wire.Ballot.ZERO) {"),
+                        "if (state.records().ballotAt(slot) != entry.epoch()) {",
+                        "if (state.records().ballotAt(slot) == io.consenso.paxos.internal.wire.Ballot.ZERO) {"),
                 mutant(
                         "votes-of-two-ballots-merged",
                         "A reply contains only votes for its own ballot.",
@@ -296,7 +297,7 @@ final class PaxosMutants {
                         "proposal-changes-when-repeated",
                         "Each slot has only one value per ballot.",
                         "Retransmission",
-                        "entries.add(node.isWitness(voter) ? entry.forWitness() : entry); } if (!entries.isEmpty()) {",
+                        "entries.add(state.isWitness(voter) ? entry.forWitness() : entry); } if (!entries.isEmpty()) {",
                         """
                         entries.add(new Entry(entry.index(), entry.epoch(), Entry.Kind.NOOP, io.consenso.Bytes.EMPTY));
                         }
@@ -310,8 +311,8 @@ final class PaxosMutants {
                         "watermark-for-any-ballot",
                         "The watermark of a leader confirms only records with the leader's ballot.",
                         "Learner",
-                        "node.records().ballotAt(slot) == watermarkBallot) || isAhead",
-                        "node.records().ballotAt(slot) != Ballot.ZERO) || isAhead",
+                        "state.records().ballotAt(slot) == watermarkBallot) || isAhead",
+                        "state.records().ballotAt(slot) != Ballot.ZERO) || isAhead",
                         "LearnerScenarioTest#p05_aWatermarkDoesNotCoverARecordOfAnotherBallot"),
                 mutant(
                         "watermark-covers-proposals",
@@ -323,40 +324,40 @@ final class PaxosMutants {
                         "same-without-comparing-ballots",
                         "The record of the requesting replica is confirmed only if the ballots are equal.",
                         "Learner",
-                        "if (node.records().ballotAt(slot) == run.ballot()) { add(same",
+                        "if (state.records().ballotAt(slot) == run.ballot()) { add(same",
                         "if (run.ballot() != Ballot.ZERO) { add(same",
                         "LearnerScenarioTest#p05_aValueIsNotSentWhenTheBallotsAreEqual"),
                 mutant(
                         "same-whatever-it-holds-now",
                         "A confirmation applies only if the record still has the ballot that it had at the request.",
                         "Learner",
-                        "if (node.records().ballotAt(slot) == run.ballot()) { ahead.add(slot); }",
-                        "if (node.records().ballotAt(slot) != Ballot.ZERO) { ahead.add(slot); }",
+                        "if (state.records().ballotAt(slot) == run.ballot()) { ahead.add(slot); }",
+                        "if (state.records().ballotAt(slot) != Ballot.ZERO) { ahead.add(slot); }",
                         "LearnerScenarioTest#p05_anAnswerThatARecordIsChosenIsValidForItsBallotOnly"),
                 mutant(
                         "votes-sent-as-chosen",
                         "A replica sends only chosen values to a replica that is catching up, not its votes.",
                         "Learner",
-                        "long last = Math.min(request.last(), node.chosen());",
-                        "long last = Math.min(request.last(), node.records().last());",
+                        "long last = Math.min(request.last(), state.chosen());",
+                        "long last = Math.min(request.last(), state.records().last());",
                         "PaxosRareScenarioTest#aVoteIsNotReportedAsChosen"),
                 mutant(
                         "learning-lowers-a-vote",
                         "A learned value never lowers the ballot of a record.",
                         "Learner",
                         """
-                        if (voted < entry.epoch() || node.records().isFaulty(slot)) {
-                            node.records().put(new Entry(slot, Math.max(voted, entry.epoch()), entry.kind(), entry.payload()));
+                        if (voted < entry.epoch() || state.records().isFaulty(slot)) {
+                            state.records().put(new Entry(slot, Math.max(voted, entry.epoch()), entry.kind(), entry.payload()));
                         """,
                         """
                         if (voted != entry.epoch()) {
-                            node.records().put(entry);
+                            state.records().put(entry);
                         """),
                 mutant(
                         "learned-record-is-no-promise",
                         "A replica that stores a record has promised its ballot.",
                         "Learner",
-                        "node.promise(Math.max(node.promised(), entry.epoch())); } else if",
+                        "state.promise(Math.max(state.promised(), entry.epoch())); } else if",
                         "} else if",
                         "LearnerScenarioTest#p12_aLearnedRecordIsAPromiseToo"),
                 mutant(
@@ -364,7 +365,7 @@ final class PaxosMutants {
                         "The chosen index advances only over consecutive slots.",
                         "Learner",
                         "while (isChosen(slot + 1)) {",
-                        "while (isChosen(slot + 1) || (isChosen(slot + 2) && node.records().ballotAt(slot + 1) != Ballot.ZERO)) {"));
+                        "while (isChosen(slot + 1) || (isChosen(slot + 2) && state.records().ballotAt(slot + 1) != Ballot.ZERO)) {"));
     }
 
     private static List<Mutant> depositions() {
@@ -409,61 +410,61 @@ final class PaxosMutants {
                         "prepare-sent-before-durable",
                         "The proposer's own promise is on disk before `Prepare` is sent.",
                         "Preparing",
-                        "node().sendPromised(voter, new Message.Prepare(promises.ballot(), from, predecessor));",
-                        "node().send(voter, new Message.Prepare(promises.ballot(), from, predecessor));"),
+                        "state().sendPromised(voter, new Message.Prepare(promises.ballot(), from, predecessor));",
+                        "state().send(voter, new Message.Prepare(promises.ballot(), from, predecessor));"),
                 mutant(
                         "promise-sent-before-durable",
                         "A promise is on disk before it is sent.",
                         "Acceptor",
-                        "node.sendAfterPersist( from, new Promise(",
-                        "node.send( from, new Promise("),
+                        "state.sendAfterPersist( from, new Promise(",
+                        "state.send( from, new Promise("),
                 mutant(
                         "vote-sent-before-durable",
                         "A vote is on disk before it is sent.",
                         "Acceptor",
-                        "node.sendAfterPersist(leader.orElseThrow(), new Accepted(",
-                        "node.send(leader.orElseThrow(), new Accepted("),
+                        "state.sendAfterPersist(leader.orElseThrow(), new Accepted(",
+                        "state.send(leader.orElseThrow(), new Accepted("),
                 mutant(
                         "heartbeat-answered-before-durable",
                         "The promise is on disk before a heartbeat is answered.",
                         "Acceptor",
-                        "node.sendPromised( from, new HeartbeatReply(",
-                        "node.send( from, new HeartbeatReply(",
+                        "state.sendPromised( from, new HeartbeatReply(",
+                        "state.send( from, new HeartbeatReply(",
                         "PhaseOneScenarioTest#p30_aPromiseThatIsNeverReportedDurableIsNeverSent"),
                 mutant(
                         "promise-durable-when-handed-over",
                         "A promise is durable when its write has ended, not when it starts.",
-                        "Node",
+                        "PaxosState",
                         "return promiseBatch <= durableBatch;",
                         "return promiseBatch <= lastBatch;"),
                 mutant(
                         "own-vote-counted-at-once",
                         "A leader's own vote counts only when it is on disk.",
                         "OpenProposals",
-                        "new ArrayList<>(node.quorumsAt(entry.index()).write())",
-                        "new ArrayList<>(List.of(node.self()))"),
+                        "new ArrayList<>(state.quorumsAt(entry.index()).write())",
+                        "new ArrayList<>(List.of(state.self()))"),
                 mutant(
                         "own-vote-counted-by-an-earlier-write",
                         "A leader's own vote counts only when the write that contains it has ended.",
                         "Leading",
-                        "ownVotes.left(0) <= node().durableBatch()",
-                        "ownVotes.left(0) <= node().lastBatch()"),
+                        "ownVotes.left(0) <= state().durableBatch()",
+                        "ownVotes.left(0) <= state().lastBatch()"),
                 mutant(
                         "promise-overtakes-an-earlier-write",
                         "A message that depends on an earlier write waits for it, even if no write belongs to the message.",
-                        "Node",
+                        "PaxosState",
                         "} else if (durableBatch == lastBatch) {",
                         "} else {"),
                 mutant(
                         "promise-stored-only-with-votes",
                         "A promise is stored even without a vote.",
-                        "Node",
+                        "PaxosState",
                         "if (promiseChanged || isWatermarkDue || (records.isChanged() &&",
                         "if (records.isChanged() && (promiseChanged || isWatermarkDue ||"),
                 mutant(
                         "promise-not-stored-with-votes",
                         "A promise is stored together with the votes.",
-                        "Node",
+                        "PaxosState",
                         "if (promiseChanged ||",
                         "if ((promiseChanged && !records.isChanged()) ||"));
     }
@@ -483,19 +484,19 @@ final class PaxosMutants {
                         "record-is-no-promise-at-restart",
                         "After a restart, a replica has promised the ballots of all its records.",
                         "Recovery",
-                        "node.promise(Math.max(node.promised(), highestBallot(log)));",
+                        "state.promise(Math.max(state.promised(), highestBallot(log)));",
                         "",
                         "PaxosRareScenarioTest#aRecordCountsAsAPromiseAfterARestart"),
                 mutant(
                         "watermark-ahead-of-what-is-chosen",
                         "The stored watermark covers only chosen slots.",
-                        "Node",
+                        "PaxosState",
                         "Math.max(chosen, storedChosen)",
                         "Math.max(records.last(), storedChosen)"),
                 mutant(
                         "watermark-lowered-by-damage",
                         "The stored watermark never decreases.",
-                        "Node",
+                        "PaxosState",
                         "Math.max(chosen, storedChosen)",
                         "chosen",
                         "RecordsTest#aDamagedRecordDoesNotLowerTheStoredWatermark"),
@@ -542,28 +543,28 @@ final class PaxosMutants {
                         "snapshot-lowers-the-promise",
                         "A snapshot with an earlier ballot does not lower the promise.",
                         "Learner",
-                        "node.promise(Math.max(node.promised(), meta.epoch()));",
-                        "node.promise(meta.epoch());"),
+                        "state.promise(Math.max(state.promised(), meta.epoch()));",
+                        "state.promise(meta.epoch());"),
                 mutant(
                         "snapshot-is-no-promise",
                         "A replica that installs a snapshot promises its ballot.",
                         "Learner",
-                        "node.promise(Math.max(node.promised(), meta.epoch()));",
+                        "state.promise(Math.max(state.promised(), meta.epoch()));",
                         "",
                         "LearnerScenarioTest#p13_aSnapshotOfAHigherBallotIsAPromise"),
                 mutant(
                         "earlier-snapshot-installed",
                         "A snapshot that ends below the chosen index is ignored.",
                         "Learner",
-                        "if (meta.index() > node.chosen()) { node.records()",
-                        "if (meta.index() != node.chosen()) { node.records()",
+                        "if (meta.index() > state.chosen()) { state.records()",
+                        "if (meta.index() != state.chosen()) { state.records()",
                         "LearnerScenarioTest#p13_anOutdatedSnapshotChangesNothing"),
                 mutant(
                         "compaction-beyond-the-snapshot",
                         "The log is compacted only up to the end of the snapshot.",
                         "Learner",
                         "long index = Math.min(compactTo, meta.index());",
-                        "long index = compactTo == 0 ? 0 : node.chosen();",
+                        "long index = compactTo == 0 ? 0 : state.chosen();",
                         "LearnerScenarioTest#p27_theLogIsCompactedAsFarAsAllowedAndNeverBeyondTheSnapshot"));
     }
 
@@ -613,25 +614,25 @@ final class PaxosMutants {
                         "A follower asks the leader for the index of a read.",
                         "Following",
                         "reads.add(readId);",
-                        "node().outbox().grant(readId, node().chosen());"),
+                        "state().outbox().grant(readId, state().chosen());"),
                 mutant(
                         "read-answered-from-before-a-restart",
                         "A reply to a request from before a restart does not answer a newer request.",
                         "Following",
-                        "new ForwardedReads(node.outbox(), node.nextRandom())",
-                        "new ForwardedReads(node.outbox(), 0)",
+                        "new ForwardedReads(state.outbox(), state.nextRandom())",
+                        "new ForwardedReads(state.outbox(), 0)",
                         "PaxosRareScenarioTest#anAnswerFromBeforeARestartOfAFollowerGrantsNoRead"),
                 mutant(
                         "quorum-read-without-waiting",
                         "A quorum read waits until the highest reported slot is chosen.",
                         "QuorumReads",
                         """
-                        if (isAnswered(round) && node.chosen() >= round.index) {
-                            round.readIds.forEach(readId -> node.outbox().grant(readId, round.index));
+                        if (isAnswered(round) && state.chosen() >= round.index) {
+                            round.readIds.forEach(readId -> state.outbox().grant(readId, round.index));
                         """,
                         """
                         if (isAnswered(round)) {
-                            round.readIds.forEach(readId -> node.outbox().grant(readId, node.chosen()));
+                            round.readIds.forEach(readId -> state.outbox().grant(readId, state.chosen()));
                         """),
                 mutant(
                         "quorum-read-of-too-few",
@@ -649,20 +650,20 @@ final class PaxosMutants {
                         "quorum-read-overlooks-its-own-votes",
                         "A quorum read includes the votes of its own replica.",
                         "QuorumReads",
-                        "answered(round, node.self(), node.records().last());",
-                        "answered(round, node.self(), node.chosen());",
+                        "answered(round, state.self(), state.records().last());",
+                        "answered(round, state.self(), state.chosen());",
                         "ReadScenarioTest#p20_aQuorumReadCountsItsOwnVoteAsSeen"),
                 mutant(
                         "probe-answered-before-durable",
                         "A vote is on disk before it is reported to a quorum read.",
                         "QuorumReads",
-                        "node.sendAfterPersist( from, new ReadProbeReply(",
-                        "node.send( from, new ReadProbeReply("),
+                        "state.sendAfterPersist( from, new ReadProbeReply(",
+                        "state.send( from, new ReadProbeReply("),
                 mutant(
                         "quorum-read-answered-from-before-a-restart",
                         "A reply to a quorum read from before a restart does not answer a newer read.",
                         "QuorumReads",
-                        "nextProbe = node.nextRandom();",
+                        "nextProbe = state.nextRandom();",
                         "nextProbe = 0;",
                         "PaxosRareScenarioTest#anAnswerFromBeforeARestartGrantsNoQuorumRead"));
     }
@@ -672,8 +673,8 @@ final class PaxosMutants {
                 "successor-without-the-whole-log",
                 "A successor has all proposals of the leader.",
                 "Proposer",
-                "if (node.mayLead() && node.chosen() >= request.watermark() && node.records().last() == request.last()) {",
-                "if (node.mayLead()) {",
+                "if (state.mayLead() && state.chosen() >= request.watermark() && state.records().last() == request.last()) {",
+                "if (state.mayLead()) {",
                 "PaxosEngineContractTest#aLateRequestToTheSuccessorIsIgnored"));
     }
 }

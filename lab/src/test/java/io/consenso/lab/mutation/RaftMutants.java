@@ -64,18 +64,18 @@ final class RaftMutants {
                         "vote-not-recorded",
                         "A replica remembers its vote until the term ends (3.4).",
                         "Voter",
-                        "if (isFree) { node.setHardState(node.term(), Optional.of(from)); }",
+                        "if (isFree) { state.setHardState(state.term(), Optional.of(from)); }",
                         ""),
                 mutant(
                         "own-vote-forgotten-after-a-lost-election",
                         "The vote of a candidate for itself remains valid after it gives up.",
                         "Voter",
-                        "boolean isRepeated = node.vote().equals(Optional.of(from));",
+                        "boolean isRepeated = state.vote().equals(Optional.of(from));",
                         """
-                        boolean isRepeated = node.vote().equals(Optional.of(from))
+                        boolean isRepeated = state.vote().equals(Optional.of(from))
                                 || (role instanceof Candidate candidate
                                         && candidate.isPreVote()
-                                        && node.vote().equals(Optional.of(node.self())));
+                                        && state.vote().equals(Optional.of(state.self())));
                         """),
                 mutant(
                         "vote-for-a-shorter-log",
@@ -105,8 +105,8 @@ final class RaftMutants {
                         "election-without-majority",
                         "A leader has the votes of a majority (3.4).",
                         "Candidate",
-                        "node().quorum().isMajority(granted::contains);",
-                        "granted.size() >= node().membership().voters().size() / 2;"),
+                        "state().quorum().isMajority(granted::contains);",
+                        "granted.size() >= state().membership().voters().size() / 2;"),
                 mutant(
                         "half-is-a-majority",
                         "Any two majorities share a member, in groups of an even size, too.",
@@ -117,13 +117,13 @@ final class RaftMutants {
                         "votes-of-an-earlier-term-counted",
                         "A vote counts only in its own term (3.4).",
                         "RaftEngine",
-                        "if (message.term() < node.term()) {",
-                        "if (message.term() < node.term() && !(message instanceof Message.VoteReply)) {"),
+                        "if (message.term() < state.term()) {",
+                        "if (message.term() < state.term() && !(message instanceof Message.VoteReply)) {"),
                 mutant(
                         "check-quorum-left-out",
                         "A leader that does not hear from a majority steps down (6.2).",
                         "Leader",
-                        "return sinceLastTickNanos > timeout || node().now() - heardAt >= timeout;",
+                        "return sinceLastTickNanos > timeout || state().now() - heardAt >= timeout;",
                         "return false;",
                         "ScenarioTest#r08_aLeaderThatReceivesNothingStepsDown"));
     }
@@ -134,32 +134,32 @@ final class RaftMutants {
                         "leader-keeps-leading-in-a-later-term",
                         "A replica that sees a later term becomes a follower in it (3.3).",
                         "RaftEngine",
-                        "node.setHardState(message.term(), Optional.empty()); become(new Follower(node));",
+                        "state.setHardState(message.term(), Optional.empty()); become(new Follower(state));",
                         """
-                        node.setHardState(message.term(), Optional.empty());
+                        state.setHardState(message.term(), Optional.empty());
                         if (!(role instanceof Leader)) {
-                            become(new Follower(node));
+                            become(new Follower(state));
                         }
                         """),
                 mutant(
                         "message-of-a-deposed-leader-accepted",
                         "Messages from a leader of an earlier term are ignored (3.3).",
                         "RaftEngine",
-                        "if (message.term() < node.term()) {",
-                        "if (message.term() < node.term() && !(message instanceof Message.FromLeader)) {"),
+                        "if (message.term() < state.term()) {",
+                        "if (message.term() < state.term() && !(message instanceof Message.FromLeader)) {"),
                 mutant(
                         "acknowledgement-of-an-earlier-term-counted",
                         "An acknowledgement from an earlier term does not count, because the entry may have been truncated (3.3).",
                         "RaftEngine",
-                        "if (message.term() < node.term()) {",
-                        "if (message.term() < node.term() && !(message instanceof Message.AppendAccepted)) {",
+                        "if (message.term() < state.term()) {",
+                        "if (message.term() < state.term() && !(message instanceof Message.AppendAccepted)) {",
                         "ScenarioTest#r16_answersOfAnEarlierTermAreIgnored"),
                 mutant(
                         "heartbeat-answer-of-an-earlier-term-counted",
                         "Only replies of the same term confirm a read round (6.4).",
                         "RaftEngine",
-                        "if (message.term() < node.term()) {",
-                        "if (message.term() < node.term() && !(message instanceof Message.HeartbeatReply)) {",
+                        "if (message.term() < state.term()) {",
+                        "if (message.term() < state.term() && !(message instanceof Message.HeartbeatReply)) {",
                         "RareScenarioTest#anAnswerOfAnEarlierTermConfirmsNoRead"),
                 mutant(
                         "vote-forgotten-at-restart",
@@ -181,7 +181,7 @@ final class RaftMutants {
                 mutant(
                         "term-shown-before-durable",
                         "The term in a message is on disk before the message is sent.",
-                        "Node",
+                        "RaftState",
                         "if (isHardStateDurable()) { outbox.sendNow(to, message);",
                         "if (to != null) { outbox.sendNow(to, message);"));
     }
@@ -192,8 +192,8 @@ final class RaftMutants {
                         "earlier-term-committed-by-counting",
                         "Only entries of the leader's own term are committed by counting (3.6.2, figure 3.7).",
                         "Leader",
-                        "reached > node().commitIndex() && node().log().termAt(reached) == node().term()",
-                        "reached > node().commitIndex()"),
+                        "reached > state().commitIndex() && state().log().termAt(reached) == state().term()",
+                        "reached > state().commitIndex()"),
                 mutant(
                         "commit-without-majority",
                         "An entry is committed when a majority has stored it (3.5).",
@@ -204,45 +204,45 @@ final class RaftMutants {
                         "commit-alone",
                         "The leader's own copy counts as one copy (3.5).",
                         "Leader",
-                        "replication.majorityReached(PeerProgress::match, node().log().durableIndex())",
-                        "node().log().durableIndex()"),
+                        "replication.majorityReached(PeerProgress::match, state().log().durableIndex())",
+                        "state().log().durableIndex()"),
                 mutant(
                         "leader-counts-its-copy-before-durable",
                         "A leader's own copy counts when it is on disk (10.2.1).",
                         "Leader",
-                        "replication.majorityReached(PeerProgress::match, node().log().durableIndex())",
-                        "replication.majorityReached(PeerProgress::match, node().log().lastIndex())"),
+                        "replication.majorityReached(PeerProgress::match, state().log().durableIndex())",
+                        "replication.majorityReached(PeerProgress::match, state().log().lastIndex())"),
                 mutant(
                         "commit-index-above-the-match-sent",
                         "A leader sends a peer only a commit index up to which the logs are known to match.",
                         "Replication",
-                        "return Math.min(node.commitIndex(), peer.match());",
-                        "return node.commitIndex();"),
+                        "return Math.min(state.commitIndex(), peer.match());",
+                        "return state.commitIndex();"),
                 mutant(
                         "commit-beyond-the-append",
                         "A follower commits no further than the last entry of the append message (3.5).",
                         "Follower",
                         "Math.min(append.commit(), append.lastIndex())",
-                        "Math.min(append.commit(), node().log().lastIndex())",
+                        "Math.min(append.commit(), state().log().lastIndex())",
                         "ReplicationTest#theCommitIndexStopsAtTheEndOfTheMessage"),
                 mutant(
                         "commit-index-goes-back",
                         "The commit index never decreases.",
-                        "Node",
+                        "RaftState",
                         "if (index > commitIndex) {",
                         "if (index != commitIndex) {"),
                 mutant(
                         "commit-index-guessed-at-restart",
                         "Entries in the log are not known to be committed after a restart.",
-                        "Node",
+                        "RaftState",
                         "commitIndex = snapshot.map(SnapshotMeta::index).orElse(0L);",
                         "commitIndex = log.lastIndex();"),
                 mutant(
                         "refused-proposal-ordered",
                         "A proposal that was refused is never committed.",
                         "Leader",
-                        "node().outbox().refuse(proposal); } else {",
-                        "node().outbox().refuse(proposal); } {"));
+                        "state().outbox().refuse(proposal); } else {",
+                        "state().outbox().refuse(proposal); } {"));
     }
 
     private static List<Mutant> appends() {
@@ -251,14 +251,14 @@ final class RaftMutants {
                         "append-after-any-term",
                         "A follower accepts an append only if its previous entry has the same index and term as the leader's (3.5).",
                         "Follower",
-                        "previous.index() > node().commitIndex() && !node().log().contains(previous)",
-                        "previous.index() > node().log().lastIndex()"),
+                        "previous.index() > state().commitIndex() && !state().log().contains(previous)",
+                        "previous.index() > state().log().lastIndex()"),
                 mutant(
                         "append-check-off-by-one",
                         "A follower also checks the previous entry if it is the first uncommitted one (3.5).",
                         "Follower",
-                        "previous.index() > node().commitIndex() && !node().log().contains(previous)",
-                        "previous.index() > node().commitIndex() + 1 && !node().log().contains(previous)"),
+                        "previous.index() > state().commitIndex() && !state().log().contains(previous)",
+                        "previous.index() > state().commitIndex() + 1 && !state().log().contains(previous)"),
                 mutant(
                         "append-truncates-what-it-finds",
                         "An append with entries that are already present does not truncate the entries after them (3.5).",
@@ -269,21 +269,21 @@ final class RaftMutants {
                         "conflict-not-truncated",
                         "A follower deletes an entry that conflicts with the leader's, and all entries after it (3.5).",
                         "Follower",
-                        "if (entry.index() <= log.lastIndex()) { node().truncateFrom(entry.index()); }",
+                        "if (entry.index() <= log.lastIndex()) { state().truncateFrom(entry.index()); }",
                         "if (entry.index() <= log.lastIndex()) { return; }"),
                 mutant(
                         "acknowledges-its-whole-log",
                         "A follower acknowledges only entries that the leader has sent.",
                         "Follower",
-                        "Math.max(acceptedTo, Math.max(append.lastIndex(), node().commitIndex()))",
-                        "node().log().lastIndex()",
+                        "Math.max(acceptedTo, Math.max(append.lastIndex(), state().commitIndex()))",
+                        "state().log().lastIndex()",
                         "ScenarioTest#r18_anAppendWhosePrefixIsPresentDoesNotTruncateWhatFollows"),
                 mutant(
                         "heartbeat-moves-match",
                         "A heartbeat reply does not change the match index.",
                         "Replication",
                         "peer.answered(round);",
-                        "peer.answered(round); peer.accepted(peer.next() - 1, node.log().floor().index() + 1, node.now());"),
+                        "peer.answered(round); peer.accepted(peer.next() - 1, state.log().floor().index() + 1, state.now());"),
                 mutant(
                         "previous-term-lost-on-the-wire",
                         "A decoded message equals the encoded one.",
@@ -298,34 +298,34 @@ final class RaftMutants {
                         "vote-sent-before-durable",
                         "A vote is on disk before the reply is sent (3.8).",
                         "Voter",
-                        "node.sendAfterPersist(from, new Message.VoteReply(node.term(), true));",
-                        "node.outbox().sendNow(from, new Message.VoteReply(node.term(), true));"),
+                        "state.sendAfterPersist(from, new Message.VoteReply(state.term(), true));",
+                        "state.outbox().sendNow(from, new Message.VoteReply(state.term(), true));"),
                 mutant(
                         "own-vote-counted-before-durable",
                         "A candidate's vote for itself counts when it is on disk (10.2.1).",
                         "Candidate",
-                        "Candidate candidate = new Candidate(node, false, electionsLost, node.delays().timeoutNanos());",
+                        "Candidate candidate = new Candidate(state, false, electionsLost, state.delays().timeoutNanos());",
                         """
-                        Candidate candidate = new Candidate(node, false, electionsLost, node.delays().timeoutNanos());
-                        candidate.granted.add(node.self());
+                        Candidate candidate = new Candidate(state, false, electionsLost, state.delays().timeoutNanos());
+                        candidate.granted.add(state.self());
                         """,
                         "RareScenarioTest#aCandidatesOwnVoteCountsOnlyWhenItIsDurable"),
                 mutant(
                         "votes-asked-for-before-durable",
                         "A new term is on disk before votes are requested (3.8).",
                         "Candidate",
-                        "node.sendAfterPersist(voter, request.apply(node.term(), node.log().last()));",
-                        "node.outbox().sendNow(voter, request.apply(node.term(), node.log().last()));"),
+                        "state.sendAfterPersist(voter, request.apply(state.term(), state.log().last()));",
+                        "state.outbox().sendNow(voter, request.apply(state.term(), state.log().last()));"),
                 mutant(
                         "append-acknowledged-before-durable",
                         "An acknowledged entry is on disk (3.8).",
                         "Follower",
-                        "node().sendAfterPersist(leader.get(), new Message.AppendAccepted(node().term(), acceptedTo));",
-                        "node().send(leader.get(), new Message.AppendAccepted(node().term(), acceptedTo));"),
+                        "state().sendAfterPersist(leader.get(), new Message.AppendAccepted(state().term(), acceptedTo));",
+                        "state().send(leader.get(), new Message.AppendAccepted(state().term(), acceptedTo));"),
                 mutant(
                         "promise-overtakes-an-earlier-write",
                         "A reply without a write of its own waits for all earlier writes.",
-                        "Node",
+                        "RaftState",
                         "} else if (durableBatch == lastBatch) {",
                         "} else {"),
                 mutant(
@@ -349,15 +349,15 @@ final class RaftMutants {
                         "reads-before-the-no-op",
                         "A leader serves no read before an entry of its own term is committed (6.4).",
                         "Leader",
-                        "node().commitIndex() >= noopIndex && reads.open(",
+                        "state().commitIndex() >= noopIndex && reads.open(",
                         "reads.open("),
                 mutant(
                         "no-op-left-out",
                         "A leader starts its term with a no-op (6.4, 3.6.2).",
                         "Leader",
                         """
-                        noopIndex = node.log().lastIndex() + 1;
-                        node.append(new Entry(noopIndex, node.term(), Entry.Kind.NOOP, Bytes.EMPTY));
+                        noopIndex = state.log().lastIndex() + 1;
+                        state.append(new Entry(noopIndex, state.term(), Entry.Kind.NOOP, Bytes.EMPTY));
                         """,
                         "noopIndex = 0;"),
                 mutant(
@@ -370,8 +370,8 @@ final class RaftMutants {
                         "read-confirmed-by-an-earlier-entry",
                         "An acknowledgement confirms a read only if the entry was appended after the read.",
                         "Leader",
-                        "reads.open(node().log().lastIndex() + 1)",
-                        "reads.open(node().log().lastIndex())",
+                        "reads.open(state().log().lastIndex() + 1)",
+                        "reads.open(state().log().lastIndex())",
                         "ReadTest#onlyAnEntryFromAfterAReadConfirmsIt"),
                 mutant(
                         "read-confirmed-by-an-earlier-round",
@@ -384,20 +384,20 @@ final class RaftMutants {
                         "A follower asks the leader for the index of a read (6.4).",
                         "Follower",
                         "reads.add(readId);",
-                        "node().outbox().grant(readId, node().commitIndex());"),
+                        "state().outbox().grant(readId, state().commitIndex());"),
                 mutant(
                         "read-answered-from-before-a-restart",
                         "A reply to a request from before a restart does not answer a newer request.",
                         "Follower",
-                        "new ForwardedReads(node.outbox(), node.nextRandom())",
-                        "new ForwardedReads(node.outbox(), 0)",
+                        "new ForwardedReads(state.outbox(), state.nextRandom())",
+                        "new ForwardedReads(state.outbox(), 0)",
                         "ReadScenarioTest#r30_anAnswerFromBeforeARestartGrantsNoRead"),
                 mutant(
                         "stop-notice-ends-the-lease",
                         "A leader that was elected early, after a notice, waits for the lease of the last one.",
                         "LeaseGuard",
-                        "node.now() >= endsAt ? Long.MAX_VALUE",
-                        "node.now() >= endsAt - durationNanos / 4 ? Long.MAX_VALUE",
+                        "state.now() >= endsAt ? Long.MAX_VALUE",
+                        "state.now() >= endsAt - durationNanos / 4 ? Long.MAX_VALUE",
                         "ReplicaStopNoticeTest#aWrongNoticeShortensNoLease"));
     }
 
@@ -444,21 +444,21 @@ final class RaftMutants {
                         "} else if (!isLateOffer(leader, meta)) {",
                         """
                         } else if (!isLateOffer(leader, meta)) {
-                            node.sendAfterPersist(leader, new Message.SnapshotInstalled(node.term(), meta.index()));
+                            state.sendAfterPersist(leader, new Message.SnapshotInstalled(state.term(), meta.index()));
                         """),
                 mutant(
                         "snapshot-report-before-durable",
                         "A replica acknowledges a snapshot only when its log is on disk.",
                         "Snapshots",
-                        "node.sendAfterPersist(leader, new Message.SnapshotInstalled(node.term(), node.commitIndex()));",
-                        "node.send(leader, new Message.SnapshotInstalled(node.term(), node.commitIndex()));",
+                        "state.sendAfterPersist(leader, new Message.SnapshotInstalled(state.term(), state.commitIndex()));",
+                        "state.send(leader, new Message.SnapshotInstalled(state.term(), state.commitIndex()));",
                         "SnapshotScenarioTest#r19_aNewerSnapshotReplacesAConflictingSuffix"),
                 mutant(
                         "compaction-beyond-the-snapshot",
                         "The log is compacted only up to the end of the snapshot (5).",
                         "Snapshots",
                         "long index = Math.min(compactTo, meta.index());",
-                        "long index = compactTo == 0 ? 0 : node.commitIndex();"),
+                        "long index = compactTo == 0 ? 0 : state.commitIndex();"),
                 mutant(
                         "log-not-reset-to-a-newer-snapshot-at-boot",
                         "If a crash happens after a snapshot is stored and before the log is changed, the restart changes the log (5).",
@@ -473,7 +473,7 @@ final class RaftMutants {
                 "successor-without-the-whole-log",
                 "A successor has the whole log of the leader (3.10).",
                 "RaftEngine",
-                "&& node.log().last().equals(request.last())) {",
+                "&& state.log().last().equals(request.last())) {",
                 ") {",
                 "RaftEngineContractTest#aLateRequestToTheSuccessorIsIgnored"));
     }

@@ -29,8 +29,8 @@ final class RepairMutants {
                         "other-entry-committed-for-a-peer",
                         "A peer's commit counts only for the same entry.",
                         "raft/RaftEngine",
-                        "!node.log().contains(position)",
-                        "position.index() > node.log().lastIndex()",
+                        "!state.log().contains(position)",
+                        "position.index() > state.log().lastIndex()",
                         "ReplicaRepairTest#aMemberDoesNotCommitItsOwnEntryAtAnIndexThatADamagedPeerKnowsToBeCommitted"),
                 mutant(
                         "lost-entry-replaced-by-any",
@@ -110,8 +110,8 @@ final class RepairMutants {
                         "other-vote-chosen-for-a-peer",
                         "A peer's chosen slot counts only for a record of the same ballot.",
                         "paxos/PaxosEngine",
-                        "node.records().ballotAt(position.index()) == position.epoch()",
-                        "position.index() <= node.records().last()",
+                        "state.records().ballotAt(position.index()) == position.epoch()",
+                        "position.index() <= state.records().last()",
                         "ReplicaRepairTest#noOtherVoteIsChosenInMultiPaxos"),
                 mutant(
                         "lost-vote-replaced-by-lower-one",

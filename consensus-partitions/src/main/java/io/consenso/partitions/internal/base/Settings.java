@@ -46,7 +46,7 @@ public record Settings(
     }
 
     /** Returns how long a plan waits for missing nodes, and how long a move or code of the application may hang. */
-    public long patienceNanos() {
+    public long graceNanos() {
         return 30 * intervalNanos();
     }
 }

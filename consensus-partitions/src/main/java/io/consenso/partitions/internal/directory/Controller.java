@@ -81,7 +81,7 @@ public final class Controller {
             Set<String> survivors,
             Set<String> overdue,
             WantedList list,
-            boolean isPatient) {}
+            boolean isInGracePeriod) {}
 
     public Controller(
             Settings settings, Replica replica, DirectoryMachine machine, Host.Lane lane, Supplier<WantedList> lists) {
@@ -146,7 +146,7 @@ public final class Controller {
         WantedList list = lists.get();
         listSinceNanos = list.isSettled() ? listSinceNanos : nowNanos;
         Table table = machine.table();
-        SortedMap<String, Reports.Said> fresh = reports.fresh(nowNanos);
+        SortedMap<String, Reports.NodeReport> fresh = reports.fresh(nowNanos);
         // Until then, a node that has not reported may only be looking for this leader.
         boolean isComplete = list.members().keySet().stream()
                 .allMatch(
@@ -158,19 +158,19 @@ public final class Controller {
                 reports.survivors(),
                 overdue(list, nowNanos),
                 list,
-                nowNanos - listSinceNanos < settings.patienceNanos());
+                nowNanos - listSinceNanos < settings.graceNanos());
         if (!inputs.equals(decidedOn) && (isComplete || overview.isPresent())) {
             decidedOn = inputs;
-            decide(new Round(
+            decide(new ClusterView(
                     self,
                     settings,
                     identity(),
                     table,
                     list,
-                    new Survey(fresh),
+                    new ReportIndex(fresh),
                     inputs.survivors(),
                     inputs.overdue(),
-                    inputs.isPatient()));
+                    inputs.isInGracePeriod()));
         }
     }
 
@@ -184,28 +184,27 @@ public final class Controller {
         return overdue;
     }
 
-    private void decide(Round round) {
-        SortedMap<String, NodeEntry> nodes = round.nodes();
-        List<Row> rows = corrected(round);
-        Map<String, String> zones = Plan.eligible(round, nodes.values());
-        Optional<String> obstacle =
-                obstacle(round, nodes, rows).or(() -> new Planner(zones).obstacle(settings.copies()));
-        if (obstacle.isPresent()) {
+    private void decide(ClusterView view) {
+        SortedMap<String, NodeEntry> nodes = view.nodes();
+        List<Row> rows = corrected(view);
+        Map<String, String> zones = Plan.eligible(view, nodes.values());
+        Optional<String> blocker = blocker(view, nodes, rows).or(() -> new Planner(zones).blocker(settings.copies()));
+        if (blocker.isPresent()) {
             plan = Optional.empty();
         } else {
-            Plan next = plan.filter(known -> known.zones().equals(zones)).orElseGet(() -> Plan.of(round, zones, rows));
-            plan = Optional.of(round.isFounded() ? next.withLeaders(round, rows) : next);
+            Plan next = plan.filter(known -> known.zones().equals(zones)).orElseGet(() -> Plan.of(view, zones, rows));
+            plan = Optional.of(view.isFounded() ? next.withLeaders(view, rows) : next);
         }
-        publish(new Overview(round, plan, obstacle));
-        log(round, nodes, new Steps(round, plan, nodes, zones.keySet()).apply(rows));
+        publish(new Overview(view, plan, blocker));
+        log(view, nodes, new MoveScheduler(view, plan, nodes, zones.keySet()).apply(rows));
     }
 
-    private List<Row> corrected(Round round) {
-        Corrections corrections = new Corrections(round);
+    private List<Row> corrected(ClusterView view) {
+        RowReconciler reconciler = new RowReconciler(view);
         List<Row> rows = new ArrayList<>();
         for (int partition = Names.DIRECTORY; partition < settings.count(); partition++) {
-            Row stored = round.table().row(partition);
-            Row row = corrections.apply(stored);
+            Row stored = view.table().row(partition);
+            Row row = reconciler.apply(stored);
             if (!row.getWantedList().equals(stored.getWantedList())) {
                 plan = Optional.empty();
             }
@@ -215,19 +214,19 @@ public final class Controller {
     }
 
     /** Returns why a plan would rest on too little knowledge. */
-    private Optional<String> obstacle(Round round, SortedMap<String, NodeEntry> nodes, List<Row> rows) {
+    private Optional<String> blocker(ClusterView view, SortedMap<String, NodeEntry> nodes, List<Row> rows) {
         Set<String> unknown = new TreeSet<>();
         nodes.values().stream()
                 .filter(node -> node.getWanted() && !node.getJoined())
                 .forEach(node -> unknown.add(node.getId()));
         // Rule 6: an old directory may not know a node that holds copies.
         boolean hasUnknownHolder = rows.stream().anyMatch(row -> !Collections.disjoint(row.getWantedList(), unknown));
-        if (round.disagreement().isPresent()) {
-            return round.disagreement();
-        } else if (hasUnknownHolder || (!unknown.isEmpty() && (round.isPatient() || !round.isFounded()))) {
+        if (view.disagreement().isPresent()) {
+            return view.disagreement();
+        } else if (hasUnknownHolder || (!unknown.isEmpty() && (view.isInGracePeriod() || !view.isFounded()))) {
             return Optional.of("moves nothing until " + unknown
                     + " have reported; start them, or take them from the wanted members");
-        } else if (round.isFounded() && round.isPatient() && !rows.stream().allMatch(round::isConfirmed)) {
+        } else if (view.isFounded() && view.isInGracePeriod() && !rows.stream().allMatch(view::isConfirmed)) {
             return Optional.of("waits until the partitions have reported their members");
         }
         return Optional.empty();
@@ -244,8 +243,8 @@ public final class Controller {
                         : new Versioned(++lastVersion, assignment)));
     }
 
-    private void log(Round round, SortedMap<String, NodeEntry> nodes, List<Row> rows) {
-        Table table = round.table();
+    private void log(ClusterView view, SortedMap<String, NodeEntry> nodes, List<Row> rows) {
+        Table table = view.table();
         List<Row> changed = rows.stream()
                 .filter(row -> !row.equals(table.row(row.getPartition())))
                 .limit(CHANGED_ROWS_MAX)
@@ -253,7 +252,7 @@ public final class Controller {
         Set<String> named = new HashSet<>();
         Stream.concat(table.rows().values().stream(), changed.stream()).forEach(row -> named.addAll(Table.named(row)));
         // The flag makes the ids in all rows final, so it waits for their corrections.
-        boolean endsFounding = changed.size() < CHANGED_ROWS_MAX && (round.isFounded() || hasAllIdentities(round));
+        boolean endsFounding = changed.size() < CHANGED_ROWS_MAX && (view.isFounded() || hasAllIdentities(view));
         TableHeader header = table.header().toBuilder()
                 .setLayout(settings.layout())
                 .setFounded(table.header().getFounded() || endsFounding)
@@ -268,7 +267,7 @@ public final class Controller {
             change.setHeader(header);
         }
         changed.stream()
-                .filter(row -> round.isFounded()
+                .filter(row -> view.isFounded()
                         && !row.getWantedList()
                                 .equals(table.row(row.getPartition()).getWantedList()))
                 .forEach(row -> LOG.info(
@@ -283,12 +282,12 @@ public final class Controller {
     }
 
     /** Rule 2: the founding ends, and serving begins, when the directory has stored the id of each partition. */
-    private boolean hasAllIdentities(Round round) {
-        return round.hasHeardAll()
+    private boolean hasAllIdentities(ClusterView view) {
+        return view.hasHeardAll()
                 && IntStream.range(0, settings.count())
-                        .mapToObj(round.table()::row)
+                        .mapToObj(view.table()::row)
                         .allMatch(row -> row.getIdentity().getGroupId() != 0
-                                && round.survey().leader(row).isPresent());
+                                && view.reportIndex().leader(row).isPresent());
     }
 
     private void propose(TableChange.Builder change) {

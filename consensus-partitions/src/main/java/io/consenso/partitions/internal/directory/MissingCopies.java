@@ -26,8 +26,8 @@ final class MissingCopies {
     /** A directory of this size survives the loss of a disk. */
     private static final int DIRECTORY_COPIES = 3;
 
-    private final Round round;
-    private final Survey survey;
+    private final ClusterView view;
+    private final ReportIndex reportIndex;
     private final Optional<Plan> plan;
     private final Set<String> newDisks;
 
@@ -41,42 +41,42 @@ final class MissingCopies {
     private final boolean hasEnoughNodes;
 
     /** Returns why nodes must wait, by node. Examines no row if all of them have had their answer. */
-    static Map<String, String> reasons(Round round, Optional<Plan> plan) {
-        Set<String> waiting = Set.copyOf(round.survey().nodesWhere(state -> !state.getHasAllCopies()));
-        return waiting.isEmpty() ? Map.of() : new MissingCopies(round, plan).reasons(waiting);
+    static Map<String, String> reasons(ClusterView view, Optional<Plan> plan) {
+        Set<String> waiting = Set.copyOf(view.reportIndex().nodesWhere(state -> !state.getHasAllCopies()));
+        return waiting.isEmpty() ? Map.of() : new MissingCopies(view, plan).reasons(waiting);
     }
 
     /** Returns the new disks, except those that wait for a group without a leader, which can take any time. */
-    static Set<String> soonReady(Round round, Optional<Plan> plan) {
-        MissingCopies missing = new MissingCopies(round, plan);
+    static Set<String> soonReady(ClusterView view, Optional<Plan> plan) {
+        MissingCopies missing = new MissingCopies(view, plan);
         Set<String> nodes = new HashSet<>(missing.newDisks);
         if (!nodes.isEmpty()) {
             missing.rows()
-                    .filter(row -> round.survey().leader(row).isEmpty())
+                    .filter(row -> view.reportIndex().leader(row).isEmpty())
                     .forEach(row -> nodes.removeAll(missing.awaited(row)));
         }
         return nodes;
     }
 
-    private MissingCopies(Round round, Optional<Plan> plan) {
-        this.round = round;
+    private MissingCopies(ClusterView view, Optional<Plan> plan) {
+        this.view = view;
         this.plan = plan;
-        survey = round.survey();
-        newDisks = new HashSet<>(survey.nodesWhere(state -> !state.getFilled()));
-        survey.nodes().forEach((node, said) -> {
-            for (int partition : said.state().getLostList()) {
+        reportIndex = view.reportIndex();
+        newDisks = new HashSet<>(reportIndex.nodesWhere(state -> !state.getFilled()));
+        reportIndex.nodes().forEach((node, reported) -> {
+            for (int partition : reported.state().getLostList()) {
                 losses.computeIfAbsent(partition, first -> new HashSet<>()).add(node);
             }
         });
-        arrived = round.nodes().values().stream()
+        arrived = view.nodes().values().stream()
                 .filter(NodeEntry::getJoined)
                 .map(NodeEntry::getId)
                 .toList();
-        agreedCopies = survey.nodes().values().stream()
+        agreedCopies = reportIndex.nodes().values().stream()
                 .mapToInt(node -> node.state().getCopies())
-                .reduce(round.settings().copies(), Math::min);
+                .reduce(view.settings().copies(), Math::min);
         hasEnoughNodes = arrived.stream()
-                        .filter(round.list().members().keySet()::contains)
+                        .filter(view.list().members().keySet()::contains)
                         .count()
                 >= agreedCopies;
     }
@@ -97,35 +97,36 @@ final class MissingCopies {
 
     /** A partition without any data has nothing to lose, and only its holders wait for a backup. */
     private Stream<Row> rows() {
-        boolean hasHeardAll = round.hasHeardAll();
-        return IntStream.range(Names.DIRECTORY, round.settings().count())
+        boolean hasHeardAll = view.hasHeardAll();
+        return IntStream.range(Names.DIRECTORY, view.settings().count())
                 .filter(partition -> !hasHeardAll || hasData(partition))
-                .mapToObj(round.table()::row);
+                .mapToObj(view.table()::row);
     }
 
     private boolean hasData(int partition) {
-        return survey.of(partition).values().stream().anyMatch(copy -> copy.getStage() != Holding.Stage.EMPTY);
+        return reportIndex.of(partition).values().stream().anyMatch(copy -> copy.getStage() != Holding.Stage.EMPTY);
     }
 
     private Set<String> awaited(Row row) {
         Set<String> emptied = new HashSet<>(newDisks);
         emptied.addAll(losses.getOrDefault(row.getPartition(), Set.of()));
-        if (!round.isConfirmed(row)) {
+        if (!view.isConfirmed(row)) {
             return emptied;
         }
         Set<String> nodes = new HashSet<>(row.getLostList());
-        nodes.addAll(Table.without(row.getHoldersList(), survey.at(row.getPartition(), Holding.Stage.MEMBER)));
+        nodes.addAll(Table.without(row.getHoldersList(), reportIndex.at(row.getPartition(), Holding.Stage.MEMBER)));
         Table.joining(row).stream().filter(emptied::contains).forEach(nodes::add);
         if (row.getDoubt() != 0) {
             nodes.addAll(emptied);
         }
         row.getHoldersList().stream()
-                .filter(holder -> !survey.answers(holder) || !round.survivors().contains(holder))
+                .filter(holder ->
+                        !reportIndex.answers(holder) || !view.survivors().contains(holder))
                 .forEach(gone ->
                         newDisks.stream().filter(node -> mayReplace(node, gone)).forEach(nodes::add));
         if (row.getHoldersCount() + row.getLostCount() < copies(row) && hasNodesForAllCopies(row)) {
             newDisks.stream().filter(node -> !hasBrought(row, node)).forEach(nodes::add);
-            plan.filter(any -> row.getWantedList().stream().allMatch(survey::answers))
+            plan.filter(any -> row.getWantedList().stream().allMatch(reportIndex::answers))
                     .map(known -> Table.without(known.target(row.getPartition()), row.getHoldersList()))
                     .ifPresent(nodes::addAll);
         }
@@ -134,10 +135,10 @@ final class MissingCopies {
 
     /** A new id may have the place of a holder that is gone. The list of this leader may not show that yet. */
     private boolean mayReplace(String node, String holder) {
-        Reports.Said said = survey.nodes().get(node);
+        Reports.NodeReport reported = reportIndex.nodes().get(node);
         boolean hasOtherList =
-                said != null && said.state().getList() != round.list().digest();
-        return hasEnoughNodes && (hasOtherList || !round.list().members().containsKey(holder));
+                reported != null && reported.state().getList() != view.list().digest();
+        return hasEnoughNodes && (hasOtherList || !view.list().members().containsKey(holder));
     }
 
     /** Otherwise the number of copies is new, and the group cannot grow. */
@@ -153,12 +154,12 @@ final class MissingCopies {
         return Math.min(
                 DIRECTORY_COPIES,
                 plan.map(known -> known.directory().size())
-                        .orElse(round.list().members().size()));
+                        .orElse(view.list().members().size()));
     }
 
     /** The node with the backup of a partition is ready while that spreads, so that clients can reach it. */
     private boolean hasBrought(Row row, String node) {
-        Holding copy = survey.of(row.getPartition()).get(node);
+        Holding copy = reportIndex.of(row.getPartition()).get(node);
         return row.getPartition() != Names.DIRECTORY
                 && row.getHoldersList().contains(node)
                 && copy != null
@@ -166,7 +167,7 @@ final class MissingCopies {
     }
 
     private String reason(Row row, String node, boolean isNewDisk) {
-        String group = round.settings().group(row.getPartition());
+        String group = view.settings().group(row.getPartition());
         if (isNewDisk && row.getDoubt() != 0) {
             return "has a new disk, and waits until " + group
                     + " has confirmed its members; if that lasts, see the status of that group";

@@ -30,20 +30,20 @@ final class Overview {
     private static final int ADVICE_MAX = 8;
     private static final int NAMED_MAX = 5;
 
-    private final Round round;
-    private final Survey survey;
+    private final ClusterView view;
+    private final ReportIndex reportIndex;
     private final Optional<Plan> plan;
     private final SortedMap<String, NodeEntry> nodes = new TreeMap<>();
     private final List<String> advice;
     private @Nullable Picture picture;
 
-    /** @param obstacle why there is no plan */
-    Overview(Round round, Optional<Plan> plan, Optional<String> obstacle) {
-        this.round = round;
+    /** @param blocker why there is no plan */
+    Overview(ClusterView view, Optional<Plan> plan, Optional<String> blocker) {
+        this.view = view;
         this.plan = plan;
-        survey = round.survey();
-        round.table().header().getNodesList().forEach(node -> nodes.put(node.getId(), node));
-        advice = Stream.of(lost(), obstacle.stream(), silent(), ofNodes(), halted(), stuck())
+        reportIndex = view.reportIndex();
+        view.table().header().getNodesList().forEach(node -> nodes.put(node.getId(), node));
+        advice = Stream.of(lost(), blocker.stream(), silent(), ofNodes(), halted(), stuck())
                 .flatMap(lines -> lines)
                 .limit(ADVICE_MAX)
                 .toList();
@@ -54,18 +54,18 @@ final class Overview {
     }
 
     private Stream<Row> rows() {
-        return IntStream.range(0, round.settings().count()).mapToObj(round.table()::row);
+        return IntStream.range(0, view.settings().count()).mapToObj(view.table()::row);
     }
 
     private Stream<String> lost() {
-        if (!round.isFounded() || (round.isPatient() && !round.hasHeardAll())) {
+        if (!view.isFounded() || (view.isInGracePeriod() && !view.hasHeardAll())) {
             return Stream.empty();
         }
         List<Row> leaderless =
-                rows().filter(row -> survey.leader(row).isEmpty()).toList();
-        Predicate<Row> hasBackup =
-                row -> !survey.at(row.getPartition(), Holding.Stage.RESTORED).isEmpty();
-        Predicate<Row> isLost = hasBackup.negate().and(row -> !survey.hasGroup(row.getPartition()));
+                rows().filter(row -> reportIndex.leader(row).isEmpty()).toList();
+        Predicate<Row> hasBackup = row ->
+                !reportIndex.at(row.getPartition(), Holding.Stage.RESTORED).isEmpty();
+        Predicate<Row> isLost = hasBackup.negate().and(row -> !reportIndex.hasGroup(row.getPartition()));
         return Stream.of(
                         about(
                                 leaderless.stream().filter(isLost),
@@ -94,42 +94,42 @@ final class Overview {
     }
 
     private Stream<String> silent() {
-        Set<String> wanted = round.list().members().keySet();
-        return listed(Table.without(wanted, survey.nodes().keySet())).stream()
+        Set<String> wanted = view.list().members().keySet();
+        return listed(Table.without(wanted, reportIndex.nodes().keySet())).stream()
                 .map(silent -> silent + " do not report; start them with the same name and number of partitions, or"
                         + " take them from the wanted members");
     }
 
     private Stream<String> ofNodes() {
-        return survey.nodes().entrySet().stream()
+        return reportIndex.nodes().entrySet().stream()
                 .filter(node -> !node.getValue().holdings().getProblem().isEmpty())
                 .map(node -> node.getKey() + ": "
                         + ForeignText.line(node.getValue().holdings().getProblem()));
     }
 
     private Stream<String> halted() {
-        return survey.nodes().entrySet().stream()
+        return reportIndex.nodes().entrySet().stream()
                 .flatMap(node -> node.getValue().holdings().getPartitionsList().stream()
                         .filter(Holding::getHalted)
                         .limit(1)
-                        .map(holding -> node.getKey() + ": " + round.settings().group(holding.getPartition()) + " "
+                        .map(holding -> node.getKey() + ": " + view.settings().group(holding.getPartition()) + " "
                                 + ForeignText.line(holding.getProblem())
                                 + "; remove the cause, and restart that node"));
     }
 
     private Stream<String> stuck() {
-        return round.table().rows().values().stream()
+        return view.table().rows().values().stream()
                 .flatMap(row -> whyStuck(row)
-                        .map(cause -> "the move of " + round.settings().group(row.getPartition())
+                        .map(cause -> "the move of " + view.settings().group(row.getPartition())
                                 + " makes no progress: " + cause)
                         .stream());
     }
 
     /** While a copy joins, the others only wait for it, so it alone knows whether the move is stuck. */
     private Optional<String> whyStuck(Row row) {
-        Map<String, Holding> stalled = new TreeMap<>(survey.of(row.getPartition()));
+        Map<String, Holding> stalled = new TreeMap<>(reportIndex.of(row.getPartition()));
         stalled.values().removeIf(copy -> copy.getProblem().isEmpty() || copy.getHalted());
-        if (stalled.isEmpty() || survey.leader(row).isEmpty()) {
+        if (stalled.isEmpty() || reportIndex.leader(row).isEmpty()) {
             return Optional.empty();
         } else if (row.getHoldersList().equals(row.getWantedList())) {
             return listed(Table.without(stalled.keySet(), row.getHoldersList()))
@@ -145,27 +145,27 @@ final class Overview {
 
     /** Returns for each node that answers the rows of the partitions that it has or should have. */
     Map<String, Assignment> assignments() {
-        boolean mayFound = Steps.mayFound(round);
+        boolean mayFound = MoveScheduler.mayFound(view);
         Map<String, List<Duty>> duties = new TreeMap<>();
-        survey.nodes().keySet().forEach(node -> duties.put(node, new ArrayList<>()));
-        for (Row row : round.table().rows().values()) {
-            if (round.isConfirmed(row)) {
+        reportIndex.nodes().keySet().forEach(node -> duties.put(node, new ArrayList<>()));
+        for (Row row : view.table().rows().values()) {
+            if (view.isConfirmed(row)) {
                 Duty duty = duty(row, mayFound);
-                Stream.concat(row.getWantedList().stream(), survey.of(row.getPartition()).keySet().stream())
+                Stream.concat(row.getWantedList().stream(), reportIndex.of(row.getPartition()).keySet().stream())
                         .distinct()
                         .flatMap(node -> Stream.ofNullable(duties.get(node)))
                         .forEach(list -> list.add(duty));
             }
         }
-        List<NodeEntry> directory = round.table().nodesOf(Names.DIRECTORY);
-        Map<String, String> missing = MissingCopies.reasons(round, plan);
+        List<NodeEntry> directory = view.table().nodesOf(Names.DIRECTORY);
+        Map<String, String> missing = MissingCopies.reasons(view, plan);
         Map<String, Assignment> assignments = new TreeMap<>();
         duties.forEach((node, own) -> assignments.put(
                 node,
                 Assignment.newBuilder()
-                        .setFounded(round.table().header().getFounded())
+                        .setFounded(view.table().header().getFounded())
                         .setMissingCopy(missing.getOrDefault(node, ""))
-                        .setRun(survey.run(node))
+                        .setRun(reportIndex.run(node))
                         .addAllDuties(own)
                         .addAllNodes(own.stream()
                                 .flatMap(duty -> duty.getWantedList().stream())
@@ -185,12 +185,12 @@ final class Overview {
                 .addAllHolders(row.getHoldersList())
                 .addAllWanted(row.getWantedList())
                 .setDoubt(row.getDoubt())
-                .setMayFound(mayFound && partition != Names.DIRECTORY && !survey.hasGroup(partition));
+                .setMayFound(mayFound && partition != Names.DIRECTORY && !reportIndex.hasGroup(partition));
         if (row.hasIdentity() && !row.getRestoring()) {
             duty.setIdentity(row.getIdentity()).addAllFormer(row.getFormerList());
         }
         plan.flatMap(known -> known.leader(partition))
-                .filter(node -> survey.isReady(partition, node))
+                .filter(node -> reportIndex.isReady(partition, node))
                 .ifPresent(duty::setLeader);
         return duty.build();
     }
@@ -205,16 +205,16 @@ final class Overview {
     private Picture draw() {
         Map<String, Integer> positions = new HashMap<>();
         Picture.Builder all = Picture.newBuilder()
-                .setLayout(round.settings().layout())
-                .setCopies(round.settings().copies());
+                .setLayout(view.settings().layout())
+                .setCopies(view.settings().copies());
         nodes.forEach((id, node) -> {
             positions.put(id, positions.size());
-            all.addNodes(Picture.PlacedNode.newBuilder().setEntry(node).setSilent(!survey.answers(id)));
+            all.addNodes(Picture.PlacedNode.newBuilder().setEntry(node).setSilent(!reportIndex.answers(id)));
         });
-        Row directory = round.table().row(Names.DIRECTORY);
+        Row directory = view.table().row(Names.DIRECTORY);
         rows().forEachOrdered(row -> all.addPartitions(placed(row, positions)));
         return all.setDirectory(placed(directory, positions))
-                .setSettled(round.table().header().getFounded()
+                .setSettled(view.table().header().getFounded()
                         && advice.isEmpty()
                         && isSettled(directory)
                         && rows().allMatch(this::isSettled))
@@ -231,7 +231,7 @@ final class Overview {
                 .addAllWanted(numbered.apply(row.getWantedList()))
                 .addAllTarget(numbered.apply(
                         plan.map(known -> known.target(row.getPartition())).orElse(row.getWantedList())));
-        survey.leader(row).map(positions::get).ifPresent(placed::setLeader);
+        reportIndex.leader(row).map(positions::get).ifPresent(placed::setLeader);
         return placed;
     }
 
@@ -239,12 +239,12 @@ final class Overview {
         int partition = row.getPartition();
         List<String> holders = row.getHoldersList();
         return plan.isPresent()
-                && round.isConfirmed(row)
+                && view.isConfirmed(row)
                 && holders.equals(row.getWantedList())
                 && holders.equals(plan.get().target(partition))
-                && survey.of(partition).size() == holders.size()
-                && holders.stream().allMatch(node -> survey.isReady(partition, node))
+                && reportIndex.of(partition).size() == holders.size()
+                && holders.stream().allMatch(node -> reportIndex.isReady(partition, node))
                 && (partition == Names.DIRECTORY
-                        || survey.leader(row).equals(plan.get().leader(partition)));
+                        || reportIndex.leader(row).equals(plan.get().leader(partition)));
     }
 }

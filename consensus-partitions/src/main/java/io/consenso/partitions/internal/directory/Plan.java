@@ -28,20 +28,20 @@ record Plan(
         List<List<String>> leaders) {
 
     /** Returns the nodes that should hold copies. Rule 6: a silent one is among them, unless the operator has set a time. */
-    static Map<String, String> eligible(Round round, Collection<NodeEntry> nodes) {
+    static Map<String, String> eligible(ClusterView view, Collection<NodeEntry> nodes) {
         Map<String, String> zones = new TreeMap<>();
         nodes.stream()
                 .filter(node -> node.getWanted() && node.getJoined())
                 .forEach(node -> zones.put(node.getId(), node.getZone()));
         Map<String, String> rest = new TreeMap<>(zones);
-        rest.keySet().removeAll(round.overdue());
-        return new Planner(rest).obstacle(round.settings().copies()).isEmpty() ? rest : zones;
+        rest.keySet().removeAll(view.overdue());
+        return new Planner(rest).blocker(view.settings().copies()).isEmpty() ? rest : zones;
     }
 
     /** @param rows those of the directory and of all partitions, in this order */
-    static Plan of(Round round, Map<String, String> zones, List<Row> rows) {
+    static Plan of(ClusterView view, Map<String, String> zones, List<Row> rows) {
         Planner planner = new Planner(zones);
-        int copies = round.settings().copies();
+        int copies = view.settings().copies();
         List<List<String>> current = rows.stream().map(Table::refilled).toList();
         return new Plan(
                 zones,
@@ -52,15 +52,15 @@ record Plan(
     }
 
     /** Returns this plan with leaders among the nodes that answer. */
-    Plan withLeaders(Round round, List<Row> rows) {
+    Plan withLeaders(ClusterView view, List<Row> rows) {
         Map<String, String> candidates = new TreeMap<>(zones);
-        candidates.keySet().removeIf(node -> !round.survey().answers(node));
+        candidates.keySet().removeIf(node -> !view.reportIndex().answers(node));
         if (!leaders.isEmpty() && candidates.keySet().equals(answering)) {
             return this;
         }
         List<List<String>> current = rows.stream()
                 .skip(1)
-                .map(row -> round.survey().leader(row).stream().toList())
+                .map(row -> view.reportIndex().leader(row).stream().toList())
                 .toList();
         return new Plan(
                 zones, candidates.keySet(), directory, targets, new Planner(candidates).leaders(current, targets));

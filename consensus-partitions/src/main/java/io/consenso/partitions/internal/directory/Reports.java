@@ -29,13 +29,13 @@ final class Reports {
     private final Set<String> survivors = new HashSet<>();
 
     /** What a node has said. */
-    record Said(NodeState state, Holdings holdings) {}
+    record NodeReport(NodeState state, Holdings holdings) {}
 
     private static final class Session {
         private long ticket;
         private long holdingsVersion;
         private long heardAtNanos;
-        private @Nullable Said said;
+        private @Nullable NodeReport reported;
     }
 
     Reports(Settings settings, Host host) {
@@ -51,18 +51,18 @@ final class Reports {
         }
         Session session = sessions.computeIfAbsent(node, first -> new Session());
         boolean isInOrder = session.ticket != 0 && report.getTicket() == session.ticket;
-        Said before = session.said;
+        NodeReport before = session.reported;
         Holdings holdings = report.hasHoldings()
                 ? report.getHoldings()
                 : before != null && session.holdingsVersion == report.getHoldingsVersion() ? before.holdings() : null;
         if (isInOrder && holdings != null) {
-            Said now = new Said(report.getState(), holdings);
+            NodeReport now = new NodeReport(report.getState(), holdings);
             revision += now.equals(before) ? 0 : 1;
             if (!now.state().getFilled() && (before == null || before.holdings().getRun() != holdings.getRun())) {
                 survivors.clear();
             }
             survivors.add(node);
-            session.said = now;
+            session.reported = now;
             session.holdingsVersion = report.getHoldingsVersion();
             session.heardAtNanos = nowNanos;
         }
@@ -82,14 +82,14 @@ final class Reports {
     }
 
     private boolean isFresh(Session session, long nowNanos) {
-        return session.said != null && nowNanos - session.heardAtNanos <= settings.freshNanos();
+        return session.reported != null && nowNanos - session.heardAtNanos <= settings.freshNanos();
     }
 
-    SortedMap<String, Said> fresh(long nowNanos) {
-        SortedMap<String, Said> fresh = new TreeMap<>();
+    SortedMap<String, NodeReport> fresh(long nowNanos) {
+        SortedMap<String, NodeReport> fresh = new TreeMap<>();
         sessions.forEach((node, session) -> {
-            if (session.said != null && isFresh(session, nowNanos)) {
-                fresh.put(node, session.said);
+            if (session.reported != null && isFresh(session, nowNanos)) {
+                fresh.put(node, session.reported);
             }
         });
         return fresh;
@@ -98,6 +98,6 @@ final class Reports {
     /** Returns for how long this leader has not heard the node. The time before its election does not count. */
     long silentNanos(String node, long nowNanos) {
         Session session = sessions.get(node);
-        return nowNanos - (session == null || session.said == null ? beganNanos : session.heardAtNanos);
+        return nowNanos - (session == null || session.reported == null ? beganNanos : session.heardAtNanos);
     }
 }

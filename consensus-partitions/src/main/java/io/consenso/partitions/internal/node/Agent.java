@@ -42,7 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Makes the replicas of this node follow its {@link Orders}, and keeps its {@link Inventory}. It works on a lane of its own,
+ * Makes the replicas of this node follow its {@link DesiredState}, and keeps its {@link Inventory}. It works on a lane of its own,
  * because starting and deleting block. It visits only replicas that have changed or are unsettled, so idle ones cost nothing.
  * Any thread may call its methods.
  */
@@ -63,8 +63,8 @@ final class Agent {
     private final LocalStore store;
     private final LocalReplicas replicas;
     private final Host.Lane lane;
-    private final HandOvers handOvers;
-    private final Orders orders;
+    private final LeadershipTransfers transfers;
+    private final DesiredState desired;
     private final Inventory inventory;
     private final NamedConsumers consumers = new NamedConsumers();
     private final Set<Integer> due = new ConcurrentSkipListSet<>();
@@ -91,9 +91,9 @@ final class Agent {
         host = node.host();
         self = node.self().value();
         lane = Surroundings.capture().around(host.lane(settings.names().set() + "-replicas"));
-        handOvers = new HandOvers(settings, host, () -> lane.defer(this::continueHandOvers));
+        transfers = new LeadershipTransfers(settings, host, () -> lane.defer(this::continueTransfers));
         inventory = new Inventory(host.random().nextLong());
-        orders = new Orders(store, replicas, inventory);
+        desired = new DesiredState(store, replicas, inventory);
     }
 
     /** Rule 5: starts the stored replicas, which then serve without the directory. Returns when they run. */
@@ -109,19 +109,19 @@ final class Agent {
     }
 
     void assign(Optional<Identity> directory, Assignment assignment) {
-        orders.give(directory, assignment);
+        desired.assign(directory, assignment);
         wake();
     }
 
     /** Stores the promise soon, unless the node has given one. */
     void promise(List<NodeEntry> founders) {
-        orders.promise(founders);
+        desired.promise(founders);
         wake();
     }
 
-    /** Keeps the partitions of both sets from serving at once, and stores the conflicts soon. See {@link OtherHistories}. */
+    /** Keeps the partitions of both sets from serving at once, and stores the conflicts soon. See {@link HistoryGuard}. */
     void suspend(List<Conflict> conflicts, Set<Integer> inConflict, Set<Integer> waiting) {
-        orders.keep(conflicts);
+        desired.keep(conflicts);
         Set<Integer> before = stopped;
         stopped = inConflict;
         if (replicas.suspend(
@@ -144,8 +144,8 @@ final class Agent {
     /** Takes what another node has said about its replica. */
     void onLocated(Located answer) {
         int partition = answer.getPartition();
-        Duty duty = orders.duties().get(partition);
-        if (duty != null && !duty.getWantedList().contains(self) && Removals.excludes(answer, self)) {
+        Duty duty = desired.duties().get(partition);
+        if (duty != null && !duty.getWantedList().contains(self) && DeletionGuard.excludes(answer, self)) {
             answers.merge(
                     partition, answer, (before, now) -> before.getHolding().getLeads() ? before : now);
             visitSoon(List.of(partition));
@@ -158,13 +158,13 @@ final class Agent {
     }
 
     /** Other threads only read them. */
-    Orders orders() {
-        return orders;
+    DesiredState desired() {
+        return desired;
     }
 
     /** Returns the first thing that keeps failing, with the remedy. */
     Optional<String> problem() {
-        return orders.failure()
+        return desired.failure()
                 .or(() -> failures.values().stream().findFirst().map(Failure::text))
                 .or(() -> foreign.stream()
                         .findFirst()
@@ -178,8 +178,8 @@ final class Agent {
         wake();
     }
 
-    private void continueHandOvers() {
-        visitSoon(handOvers.takeNext());
+    private void continueTransfers() {
+        visitSoon(transfers.takeNext());
     }
 
     private void wake() {
@@ -202,7 +202,7 @@ final class Agent {
 
     private void round() {
         isWoken.set(false);
-        due.addAll(orders.follow());
+        due.addAll(desired.apply());
         for (int partition : List.copyOf(due)) {
             due.remove(partition);
             if (!isClosed && !tryVisit(partition)) {
@@ -237,7 +237,7 @@ final class Agent {
     }
 
     private boolean visit(int partition) throws IOException {
-        Duty duty = orders.duties().get(partition);
+        Duty duty = desired.duties().get(partition);
         boolean isWanted = duty != null && duty.getWantedList().contains(self);
         if (!isWanted && !inventory.partitions().contains(partition)) {
             answers.remove(partition);
@@ -253,7 +253,7 @@ final class Agent {
         }
         HeldReplica held = running.get();
         Status status = held.replica().status();
-        boolean isSteered = duty != null && held.steer(duty, orders.addresses(), status);
+        boolean isAccepted = duty != null && held.onDuty(duty, desired.addresses(), status);
         boolean isSettled = observe(partition, held, status);
         if (partition != Names.DIRECTORY && held.serves() && status.fault().isEmpty()) {
             consumers.attach(partition, held);
@@ -261,8 +261,8 @@ final class Agent {
         if (duty != null && !isWanted) {
             return tryLeave(partition, held, duty);
         }
-        boolean handsOver = duty != null && isSteered && handOvers.follow(duty, held.replica(), status);
-        return isSettled && !handsOver && (duty == null || isSteered);
+        boolean handsOver = duty != null && isAccepted && transfers.onDuty(duty, held.replica(), status);
+        return isSettled && !handsOver && (duty == null || isAccepted);
     }
 
     /** A founding needs all its founders, so it begins again without one that is gone. Nothing has served yet. */
@@ -329,7 +329,7 @@ final class Agent {
         held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced() && !stopped.contains(partition)));
         Holding.Builder holding =
                 held.describe(status).setFoundAtStart(store.foundAtStart().contains(partition));
-        Duty duty = orders.duties().get(partition);
+        Duty duty = desired.duties().get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
                 && status.membership().isVoter(PeerId.of(self));
         held.setReadable(isVoter && (duty == null || duty.getWantedList().contains(self)));
@@ -348,9 +348,9 @@ final class Agent {
     /** Deletes the replica if that is safe, and otherwise asks the members. Returns whether it is gone. */
     private boolean tryLeave(int partition, HeldReplica held, Duty duty) throws IOException {
         Located answer = answers.remove(partition);
-        if (Removals.mayDelete(held, duty, answer)) {
+        if (DeletionGuard.mayDelete(held, duty, answer)) {
             replicas.close(partition);
-            if (Removals.mayDelete(held, duty, answer)) {
+            if (DeletionGuard.mayDelete(held, duty, answer)) {
                 store.hold(inventory.members().filter(other -> other != partition));
                 replicas.delete(partition);
                 // Rule 4: only now does the report lack the partition.

@@ -84,13 +84,13 @@ final class Bootstrap {
         SortedMap<String, Hello> all = new TreeMap<>(answers);
         all.put(self, own);
         if (own.getHoldsDirectory() && isDirectoryRestored()) {
-            return obstacle(list, all).orElseGet(() -> restore(list));
+            return blocker(list, all).orElseGet(() -> restore(list));
         } else if (hasMetDirectory || own.getKnowsDirectory()) {
             return "the directory has no leader that this node can reach, so nothing moves. Start its nodes. If most of them"
                     + " are lost, recover or restore the group "
                     + settings.names().directory();
         }
-        return obstacle(list, all).orElseGet(() -> found(list, all));
+        return blocker(list, all).orElseGet(() -> found(list, all));
     }
 
     private boolean isDirectoryRestored() {
@@ -98,7 +98,7 @@ final class Bootstrap {
                 .anyMatch(held -> held.getPartition() == Names.DIRECTORY && held.getStage() == Holding.Stage.RESTORED);
     }
 
-    private Optional<String> obstacle(WantedList list, Map<String, Hello> all) {
+    private Optional<String> blocker(WantedList list, Map<String, Hello> all) {
         Map<String, NodeState> states = new TreeMap<>();
         all.forEach((node, hello) -> states.put(node, hello.getState()));
         states.keySet().retainAll(list.members().keySet());
@@ -133,10 +133,10 @@ final class Bootstrap {
         all.forEach((node, hello) -> zones.put(node, hello.getState().getZone()));
         zones.keySet().retainAll(list.members().keySet());
         Planner planner = new Planner(zones);
-        Optional<String> obstacle = planner.obstacle(settings.copies());
+        Optional<String> blocker = planner.blocker(settings.copies());
         List<NodeEntry> promised = store.record().getPromisedList();
-        if (obstacle.isPresent()) {
-            return obstacle.get();
+        if (blocker.isPresent()) {
+            return blocker.get();
         } else if (!all.values().stream().allMatch(Hello::getMayFound)
                 && all.values().stream().noneMatch(Hello::getHasBackups)) {
             return "may not found the partitions; start the nodes that have the data, restore a backup, or allow founding";

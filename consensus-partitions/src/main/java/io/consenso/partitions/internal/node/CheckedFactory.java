@@ -78,7 +78,7 @@ public final class CheckedFactory {
 
     /** Returns a line for operators if a call blocks. */
     Optional<String> problem() {
-        return running.filter(call -> host.nanoTime() - call.beganNanos() > settings.patienceNanos())
+        return running.filter(call -> host.nanoTime() - call.beganNanos() > settings.graceNanos())
                 .map(call -> "the factory blocks for " + settings.group(call.partition())
                         + ", so no copy starts or leaves here; take a thread dump");
     }

@@ -52,7 +52,7 @@ final class DirectoryLink {
     private final Agent agent;
     private final ListReader reader;
     private final Bootstrap bootstrap;
-    private final OtherHistories others;
+    private final HistoryGuard historyGuard;
 
     /** The nodes that have got a report in this interval. */
     private final Set<PeerId> tried = new HashSet<>();
@@ -72,7 +72,7 @@ final class DirectoryLink {
     private volatile boolean isLongSilent;
     private volatile Optional<String> advice = Optional.of("looks for the directory");
     private volatile Optional<String> refusal = Optional.empty();
-    private volatile Optional<String> ofOthers = Optional.empty();
+    private volatile Optional<String> historyAdvice = Optional.empty();
 
     private record Leading(HeldReplica held, long epoch, Controller controller) {}
 
@@ -93,7 +93,7 @@ final class DirectoryLink {
         this.reader = reader;
         self = channel.transport().self();
         bootstrap = new Bootstrap(settings, self, store, agent);
-        others = new OtherHistories(settings, self.value(), store, replicas, agent);
+        historyGuard = new HistoryGuard(settings, self.value(), store, replicas, agent);
         sequence = host.random().nextLong();
         answered = sequence;
     }
@@ -104,8 +104,8 @@ final class DirectoryLink {
     }
 
     /** Returns a line about wanted nodes with another history or directory. Any thread. */
-    Optional<String> ofOtherHistories() {
-        return ofOthers;
+    Optional<String> historyAdvice() {
+        return historyAdvice;
     }
 
     /** Returns why the directory does not accept this node. Any thread. */
@@ -134,13 +134,13 @@ final class DirectoryLink {
 
     void tick() {
         tried.clear();
-        others.tick();
+        historyGuard.tick();
         compareHistories();
-        followLeadership();
+        updateController();
         controller().ifPresent(controller -> {
             controller.tick();
             List<String> silent = controller.silentNodes();
-            greet(silent);
+            sendHello(silent);
             if (!silent.isEmpty()) {
                 wakeDirectory();
             }
@@ -148,21 +148,21 @@ final class DirectoryLink {
         if (++missedReplies > MISSED_REPLIES_MAX) {
             leader = Optional.empty();
         }
-        isLongSilent = missedReplies * settings.intervalNanos() > settings.patienceNanos();
+        isLongSilent = missedReplies * settings.intervalNanos() > settings.graceNanos();
         leader.ifPresentOrElse(this::report, this::search);
     }
 
     void compareHistories() {
-        judgeOthers();
-        greet(others.toGreet(host.nanoTime()));
+        evaluateHistories();
+        sendHello(historyGuard.helloTargets(host.nanoTime()));
     }
 
-    private void judgeOthers() {
-        others.judge(reader.get().members().keySet());
-        ofOthers = others.advice(host.nanoTime());
+    private void evaluateHistories() {
+        historyGuard.evaluate(reader.get().members().keySet());
+        historyAdvice = historyGuard.advice(host.nanoTime());
     }
 
-    private void followLeadership() {
+    private void updateController() {
         // Without replies, the other nodes of a replaced directory greet all wanted nodes, and so hear of the restore.
         Optional<HeldReplica> held = replicas.find(Names.DIRECTORY).filter(any -> !agent.isReplaced());
         Optional<Status> status = held.map(own -> own.replica().status())
@@ -198,11 +198,11 @@ final class DirectoryLink {
         wakeDirectory();
         WantedList list = reader.get();
         knownLeader().ifPresent(this::report);
-        List<NodeEntry> directory = agent.orders().assignment().getDirectoryList();
+        List<NodeEntry> directory = agent.desired().assignment().getDirectoryList();
         if (directory.isEmpty() || ++searches % BROADCAST_PERIOD == 0) {
-            greet(list.members().keySet());
+            sendHello(list.members().keySet());
         }
-        greet(directory.stream().map(node -> channel.connect(node).value()).toList());
+        sendHello(directory.stream().map(node -> channel.connect(node).value()).toList());
         String awaited = bootstrap.proceed(list, hello().build(), host.nanoTime());
         advice = Optional.of(foreignLeader
                 .map(other -> other + " leads another directory than the one that " + self
@@ -228,17 +228,17 @@ final class DirectoryLink {
                 .setFounded(record.getFounded())
                 .setFilled(record.getFilled())
                 .addAllLost(record.getLostList())
-                .setHasAllCopies(agent.orders().hasAllCopies());
+                .setHasAllCopies(agent.desired().hasAllCopies());
         return record.hasDirectory() ? state.setDirectory(record.getDirectory()) : state;
     }
 
     private Hello.Builder hello() {
         Hello.Builder hello = bootstrap.describe(Hello.newBuilder().setState(state()));
         knownLeader().map(channel::entry).ifPresent(hello::setLeader);
-        return others.describe(hello);
+        return historyGuard.describe(hello);
     }
 
-    private void greet(Collection<String> nodes) {
+    private void sendHello(Collection<String> nodes) {
         if (!nodes.isEmpty()) {
             Packet.Builder question = Packet.newBuilder().setHello(hello().setAskedAtNanos(host.nanoTime()));
             nodes.stream()
@@ -250,8 +250,8 @@ final class DirectoryLink {
 
     void onHello(PeerId from, Hello hello) {
         bootstrap.onHello(from.value(), hello);
-        if (others.onHello(from.value(), hello, host.nanoTime())) {
-            judgeOthers();
+        if (historyGuard.onHello(from.value(), hello, host.nanoTime())) {
+            evaluateHistories();
         }
         if (hello.getKnowsDirectory()
                 && !reader.get().members().containsKey(from.value())
@@ -288,7 +288,7 @@ final class DirectoryLink {
     }
 
     void onReport(PeerId from, Report report) {
-        followLeadership();
+        updateController();
         if (leading.isPresent()) {
             channel.send(
                     from,
@@ -296,7 +296,7 @@ final class DirectoryLink {
         } else if (from.equals(self)) {
             leader = leader.filter(known -> !known.equals(self));
         } else {
-            greet(List.of(from.value()));
+            sendHello(List.of(from.value()));
         }
     }
 

@@ -37,11 +37,11 @@ final class HeldReplica {
     private final Autopilot autopilot;
     private final MoveWatch move;
     private final Set<String> consumers = new HashSet<>();
-    private final DutyMembers wanted = new DutyMembers();
+    private final AssignedMembers wanted = new AssignedMembers();
     private volatile boolean serves;
     private volatile boolean isReadable;
     private volatile boolean isStalled;
-    private volatile Duty followed = Duty.getDefaultInstance();
+    private volatile Duty applied = Duty.getDefaultInstance();
 
     /** Starts the replica. Clients that pass the test are served from {@link #setServes} on. */
     HeldReplica(
@@ -135,14 +135,14 @@ final class HeldReplica {
     }
 
     /** Gives the list to the autopilot, unless the directory knows less than this replica. Returns whether it has. */
-    boolean steer(Duty duty, Map<String, String> addresses, Status status) {
+    boolean onDuty(Duty duty, Map<String, String> addresses, Status status) {
         isStalled = move.isStalled(duty, replica(), status) && !isForeignTo(duty);
         boolean isOutdated = isCommitted(status) && status.membership().index() > duty.getMembersIndex();
         if (isOutdated || isForeignTo(duty)) {
             return false;
         }
-        wanted.follow(duty, addresses);
-        followed = duty;
+        wanted.onDuty(duty, addresses);
+        applied = duty;
         return true;
     }
 
@@ -180,7 +180,7 @@ final class HeldReplica {
             holding.setProblem(ForeignText.line(problem, PROBLEM_LENGTH_MAX));
         }
         replica().identity().map(Identities::encode).ifPresent(holding::setIdentity);
-        Duty duty = followed;
+        Duty duty = applied;
         if (duty.getDoubt() != 0 && phase == Standing.Phase.MEMBER && isWithin(duty)) {
             holding.setClearedDoubt(duty.getDoubt());
         }

@@ -109,7 +109,7 @@ final class ListReader {
 
     WantedList get() {
         Reading reading = last;
-        if (host.nanoTime() - reading.atNanos() > settings.patienceNanos()) {
+        if (host.nanoTime() - reading.atNanos() > settings.graceNanos()) {
             return new WantedList(reading.members(), 0, Optional.of("the source does not answer"), false);
         }
         boolean isSettled =

@@ -124,7 +124,7 @@ final class LocalStore {
         }
     }
 
-    void follow(Identity directory, boolean isFounded, boolean isFilled, Map<Integer, Confirmation> groups)
+    void onAssignment(Identity directory, boolean isFounded, boolean isFilled, Map<Integer, Confirmation> groups)
             throws IOException {
         NodeRecord.Builder next = record.toBuilder()
                 .clearPromised()

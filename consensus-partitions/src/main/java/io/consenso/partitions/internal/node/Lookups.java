@@ -21,7 +21,7 @@ record Lookups(
     void onLookup(PeerId from, Lookup lookup) {
         Located.Builder answer = Located.newBuilder()
                 .setSelf(channel.transport().self().value())
-                .addAllDirectory(agent.orders().assignment().getDirectoryList());
+                .addAllDirectory(agent.desired().assignment().getDirectoryList());
         if (store.record().getFounded()) {
             answer.setLayout(store.record().getLayout());
         }

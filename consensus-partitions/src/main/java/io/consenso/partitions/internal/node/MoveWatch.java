@@ -14,7 +14,7 @@ final class MoveWatch {
     /** A state machine shows no progress while it restores a snapshot, so it gets so many times as long. */
     private static final int RESTORE_FACTOR = 20;
 
-    private final long patienceNanos;
+    private final long graceNanos;
     private Duty step = Duty.getDefaultInstance();
     private long progressAtNanos;
     private long appliedIndex;
@@ -23,7 +23,7 @@ final class MoveWatch {
     private long fetchedBytes;
 
     MoveWatch(Settings settings) {
-        patienceNanos = settings.patienceNanos();
+        graceNanos = settings.graceNanos();
     }
 
     /** Returns whether the step takes too long. Only a copy that joins knows of progress within a step. */
@@ -47,6 +47,6 @@ final class MoveWatch {
                 && !duty.getHoldersList().equals(duty.getWantedList())
                 && HeldReplica.ids(status.membership().voters()).equals(duty.getHoldersList());
         return (!isHolder || leadsMove)
-                && nowNanos - progressAtNanos > patienceNanos * (fetch.isRestoring() ? RESTORE_FACTOR : 1);
+                && nowNanos - progressAtNanos > graceNanos * (fetch.isRestoring() ? RESTORE_FACTOR : 1);
     }
 }

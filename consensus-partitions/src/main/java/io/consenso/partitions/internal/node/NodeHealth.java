@@ -30,7 +30,7 @@ record NodeHealth(
     Optional<String> advice() {
         return Stream.of(
                         factory.problem().or(agent::problem).map(problem -> self + ": " + problem),
-                        link.ofOtherHistories(),
+                        link.historyAdvice(),
                         link.advice().filter(any -> !agent.isReplaced()),
                         ofBackup(),
                         mayNotFound())
@@ -42,7 +42,7 @@ record NodeHealth(
     /** Returns why a backup that should continue does not. Its autopilot remembers the old group until a restart. */
     private Optional<String> ofBackup() {
         return agent.inventory().unready().stream()
-                .flatMap(partition -> Stream.ofNullable(agent.orders().duties().get(partition)))
+                .flatMap(partition -> Stream.ofNullable(agent.desired().duties().get(partition)))
                 .filter(duty -> duty.getWantedList().equals(List.of(self)))
                 .flatMap(duty -> replicas.find(duty.getPartition()).stream())
                 .filter(held -> held.phase() == Standing.Phase.RESTORED)
@@ -62,7 +62,7 @@ record NodeHealth(
 
     /** Returns the health of the copies. */
     Health health() {
-        Map<Integer, Duty> duties = agent.orders().duties();
+        Map<Integer, Duty> duties = agent.desired().duties();
         SortedMap<Integer, String> problems = new TreeMap<>();
         for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {
             int partition = each.getKey();
@@ -99,7 +99,7 @@ record NodeHealth(
     private Optional<String> missingCopy() {
         return store.record().getFilled() && link.isLongSilent()
                 ? Optional.empty()
-                : agent.orders().missingCopy();
+                : agent.desired().missingCopy();
     }
 
     /** A copy that only moves here is not needed yet. */

@@ -172,7 +172,7 @@ public final class PartitionNode {
     private boolean isDrained() {
         Map<String, String> wanted = reader.get().members();
         boolean isNeeded = !agent.inventory().published().partitions().isEmpty()
-                || agent.orders().duties().values().stream()
+                || agent.desired().duties().values().stream()
                         .anyMatch(duty -> duty.getWantedList().contains(self))
                 || store.record().getPromisedList().stream()
                         .anyMatch(founder -> founder.getId().equals(self));

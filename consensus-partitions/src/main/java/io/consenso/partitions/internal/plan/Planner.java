@@ -41,7 +41,7 @@ public final class Planner {
     }
 
     /** Returns why these nodes cannot hold this many copies, with the remedy. */
-    public Optional<String> obstacle(int copies) {
+    public Optional<String> blocker(int copies) {
         Set<String> named = new TreeSet<>(zones.values());
         if (nodes.size() < copies) {
             return Optional.of(copies + " copies need " + copies + " nodes, but there are only " + nodes

@@ -40,7 +40,7 @@ final class AwaitedLayout {
 
     // Lane only.
     private boolean isAsking;
-    private String obstacle = "no node answers; check the addresses, the name, TLS and servesClients";
+    private String blocker = "no node answers; check the addresses, the name, TLS and servesClients";
 
     private final class Call<T> {
         private final CompletableFuture<T> future = new RequestFuture<>();
@@ -69,7 +69,7 @@ final class AwaitedLayout {
             if (tryTake()) {
                 CompletableFuture<T> submitted = submit(submit, count);
                 // The callbacks of the application must not run on the lane of the channel.
-                callbacks.execute(() -> Relays.pass(submitted, future));
+                callbacks.execute(() -> Futures.pass(submitted, future));
             }
         }
 
@@ -140,7 +140,7 @@ final class AwaitedLayout {
     private void expire() {
         isAsking = false;
         long nowNanos = host.nanoTime();
-        String reason = "cannot use the partitions '" + channel.names().set() + "': " + obstacle;
+        String reason = "cannot use the partitions '" + channel.names().set() + "': " + blocker;
         for (Iterator<Call<?>> all = waiting.iterator(); all.hasNext(); ) {
             Call<?> call = all.next();
             if (nowNanos - call.beganNanos >= call.timeoutNanos) {
@@ -155,9 +155,9 @@ final class AwaitedLayout {
         if (count != 0) {
             return;
         } else if (!answer.hasLayout()) {
-            obstacle = "they are not founded yet; see the health of the nodes";
+            blocker = "they are not founded yet; see the health of the nodes";
         } else if (!answer.getLayout().getHash().equals(Layouts.HASH)) {
-            obstacle = "they divide the keys by "
+            blocker = "they divide the keys by "
                     + ForeignText.quoted(answer.getLayout().getHash()) + "; upgrade this client";
         } else {
             count = Layouts.requireCount(answer.getLayout().getCount());
@@ -166,7 +166,7 @@ final class AwaitedLayout {
     }
 
     void onRefusal(String reason) {
-        obstacle = "cannot connect: " + ForeignText.line(reason);
+        blocker = "cannot connect: " + ForeignText.line(reason);
     }
 
     void close() {

@@ -95,7 +95,7 @@ public final class Router implements Channel.Handler {
         return layout.call(
                 query.length(),
                 mode.timeout().orElse(timeout()),
-                count -> Relays.all(IntStream.range(0, count)
+                count -> Futures.all(IntStream.range(0, count)
                         .mapToObj(partition -> query(partition, query, mode))
                         .toList()));
     }
@@ -149,9 +149,10 @@ public final class Router implements Channel.Handler {
         var unused = local.whenComplete((value, failure) -> {
             if (failure instanceof ConsensusException.Halted) {
                 // The replica has left meanwhile.
-                Relays.pass(layout.call(0, timeout(), count -> client(partition).query(query, mode)), answer);
+                Futures.pass(
+                        layout.call(0, timeout(), count -> client(partition).query(query, mode)), answer);
             } else {
-                Relays.complete(answer, value, failure);
+                Futures.complete(answer, value, failure);
             }
         });
         return answer;

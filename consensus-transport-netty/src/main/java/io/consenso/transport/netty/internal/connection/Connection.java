@@ -9,11 +9,11 @@ import io.consenso.spi.MalformedFrameException;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.internal.flow.ClientFlow;
 import io.consenso.transport.netty.internal.flow.ConnectionLimit;
+import io.consenso.transport.netty.internal.flow.FairScheduler;
 import io.consenso.transport.netty.internal.flow.Heartbeat;
 import io.consenso.transport.netty.internal.flow.MemberGate;
 import io.consenso.transport.netty.internal.flow.SendQueue;
 import io.consenso.transport.netty.internal.flow.SendQuota;
-import io.consenso.transport.netty.internal.flow.Turns;
 import io.consenso.transport.netty.internal.wire.FrameReader;
 import io.consenso.transport.netty.internal.wire.ReceivedFrame;
 import io.consenso.transport.netty.internal.wire.WireFormat;
@@ -65,8 +65,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         SendQuota quota = new SendQuota(endpoint.memory(), isWithClient);
         outbox = new SendQueue(channel, endpoint.options(), endpoint.counters(), quota);
         if (isWithClient) {
-            Turns turns = endpoint.turns().computeIfAbsent(channel.eventLoop(), Turns::new);
-            flow = new ClientFlow(channel, endpoint.memory(), turns, outbox, quota);
+            FairScheduler scheduler = endpoint.schedulers().computeIfAbsent(channel.eventLoop(), FairScheduler::new);
+            flow = new ClientFlow(channel, endpoint.memory(), scheduler, outbox, quota);
             gate = flow.gate();
         } else {
             flow = null;

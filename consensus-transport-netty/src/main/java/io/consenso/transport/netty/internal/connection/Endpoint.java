@@ -8,8 +8,8 @@ import io.consenso.spi.BudgetCut;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.internal.flow.ConnectionLimit;
+import io.consenso.transport.netty.internal.flow.FairScheduler;
 import io.consenso.transport.netty.internal.flow.Memory;
-import io.consenso.transport.netty.internal.flow.Turns;
 import io.consenso.transport.netty.internal.report.Counters;
 import io.consenso.transport.netty.internal.report.RateLimitedLog;
 import io.consenso.transport.netty.internal.tls.Tls;
@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentMap;
  * @param links the links to all peers that have an address or have connected
  * @param clients the links to the clients that are connected now
  * @param channels every open socket, including the listening socket
- * @param turns the time for clients on each event loop
+ * @param schedulers the time for clients on each event loop
  */
 public record Endpoint(
         NettyOptions options,
@@ -47,7 +47,7 @@ public record Endpoint(
         ChannelGroup channels,
         Memory memory,
         ConnectionLimit connections,
-        ConcurrentMap<EventExecutor, Turns> turns) {
+        ConcurrentMap<EventExecutor, FairScheduler> schedulers) {
     /** Returns the state of a new transport. It uses TLS if there are keys. */
     public static Endpoint of(NettyOptions options, Optional<TlsFiles.Source> keys) throws IOException {
         RateLimitedLog log = new RateLimitedLog(options.self());

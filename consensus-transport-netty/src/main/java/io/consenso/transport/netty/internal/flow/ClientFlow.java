@@ -22,18 +22,18 @@ public final class ClientFlow {
     private final SendQueue outbox;
     private final SendQuota quota;
     private final ClientGate gate;
-    private final Pace input;
-    private final Pace output;
+    private final SlowClientDetector input;
+    private final SlowClientDetector output;
 
     /** @param ofLoop the time for clients on the channel's event loop */
-    public ClientFlow(Channel channel, Memory memory, Turns ofLoop, SendQueue outbox, SendQuota quota) {
+    public ClientFlow(Channel channel, Memory memory, FairScheduler ofLoop, SendQueue outbox, SendQuota quota) {
         this.outbox = outbox;
         this.quota = quota;
-        Turns.Share turns = ofLoop.newShare();
-        gate = new ClientGate(channel, memory, quota, turns);
-        input = new Pace(memory.inputShortages());
-        output = new Pace(memory.outputShortages());
-        outbox.serveClient(turns, PIECE_BYTES, gate::onWritten);
+        FairScheduler.Share timeShare = ofLoop.newShare();
+        gate = new ClientGate(channel, memory, quota, timeShare);
+        input = new SlowClientDetector(memory.inputShortages());
+        output = new SlowClientDetector(memory.outputShortages());
+        outbox.serveClient(timeShare, PIECE_BYTES, gate::onWritten);
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         if (!limitUnsentBytes(channel)) {
             channel.config().setOption(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES);

@@ -30,7 +30,7 @@ public final class ClientGate implements FrameReader.Gate {
     private final Memory memory;
     private final Memory.Share share;
     private final SendQuota answers;
-    private final Turns.Share turns;
+    private final FairScheduler.Share timeShare;
     private Pause pause = Pause.NONE;
     private int framesInTurn;
     private MemoryBudget.@Nullable Account reserved;
@@ -46,11 +46,11 @@ public final class ClientGate implements FrameReader.Gate {
         RECEIVER
     }
 
-    ClientGate(Channel channel, Memory memory, SendQuota answers, Turns.Share turns) {
+    ClientGate(Channel channel, Memory memory, SendQuota answers, FairScheduler.Share timeShare) {
         this.channel = channel;
         this.memory = memory;
         this.answers = answers;
-        this.turns = turns;
+        this.timeShare = timeShare;
         share = memory.share(MemoryBudget.Use.CLIENT_INPUT);
     }
 
@@ -63,8 +63,8 @@ public final class ClientGate implements FrameReader.Gate {
             return true;
         } else if (answers.isPiledUp()) {
             return pause(Pause.ANSWERS);
-        } else if (turns.isUsedUp() || (framesInTurn >= FRAMES_PER_TURN && turns.hasWaiters())) {
-            turns.await(this::onTurn);
+        } else if (timeShare.isUsedUp() || (framesInTurn >= FRAMES_PER_TURN && timeShare.hasWaiters())) {
+            timeShare.await(this::onTurn);
             return pause(Pause.TURN);
         }
         framesInTurn++;
@@ -95,7 +95,7 @@ public final class ClientGate implements FrameReader.Gate {
     private boolean tryOffer(BooleanSupplier offer) {
         long start = System.nanoTime();
         boolean isTaken = offer.getAsBoolean();
-        turns.spend(System.nanoTime() - start);
+        timeShare.spend(System.nanoTime() - start);
         return isTaken;
     }
 
@@ -107,8 +107,8 @@ public final class ClientGate implements FrameReader.Gate {
         try {
             if (!channel.isOpen()) {
                 return;
-            } else if (turns.isUsedUp()) {
-                turns.await(() -> offerAgain(offer, backoff));
+            } else if (timeShare.isUsedUp()) {
+                timeShare.await(() -> offerAgain(offer, backoff));
             } else if (tryOffer(offer)) {
                 release();
                 resume(Pause.RECEIVER);

@@ -34,7 +34,7 @@ public final class SendQueue {
     private volatile boolean isClosed;
 
     // Accessed only on the event loop.
-    private Turns.@Nullable Share turns;
+    private FairScheduler.@Nullable Share timeShare;
     private int pieceBytesMax = Integer.MAX_VALUE;
     private Runnable onWritten = () -> {};
     private @Nullable Buffer current;
@@ -55,8 +55,8 @@ public final class SendQueue {
      * Writes in turn with other clients, and long frames in pieces of this size, so that their progress is known. The
      * listener runs after each finished write.
      */
-    void serveClient(Turns.Share ofClients, int pieceBytes, Runnable listener) {
-        turns = ofClients;
+    void serveClient(FairScheduler.Share ofClients, int pieceBytes, Runnable listener) {
+        timeShare = ofClients;
         pieceBytesMax = pieceBytes;
         onWritten = listener;
     }
@@ -136,18 +136,18 @@ public final class SendQueue {
     }
 
     private void drainInTurn() {
-        if (turns == null) {
+        if (timeShare == null) {
             drain();
-        } else if (turns.isUsedUp()) {
-            awaitTurn(turns);
+        } else if (timeShare.isUsedUp()) {
+            awaitTurn(timeShare);
         } else {
             long start = System.nanoTime();
             drain();
-            turns.spend(System.nanoTime() - start);
+            timeShare.spend(System.nanoTime() - start);
         }
     }
 
-    private void awaitTurn(Turns.Share ofClients) {
+    private void awaitTurn(FairScheduler.Share ofClients) {
         try {
             ofClients.await(draining);
         } catch (OutOfMemoryError e) {

@@ -82,8 +82,8 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    private Polling newPolling(Duration max) {
-        return new Polling(max.toNanos(), System::nanoTime, this::hasTasks);
+    private BusyPolling newPolling(Duration max) {
+        return new BusyPolling(max.toNanos(), System::nanoTime, this::hasTasks);
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A thread of an event loop. A {@link LendingEventLoop} lends it to lanes; other event loops do not. */
 public final class LoopThread extends FastThreadLocalThread implements LendingThread {
     private final Surroundings surroundings;
-    private final Pass pass = new Pass();
+    private final EndOfPassTasks pass = new EndOfPassTasks();
     private @Nullable EventExecutor loop;
     private @Nullable Predicate<Runnable> lender;
 
@@ -64,7 +64,7 @@ public final class LoopThread extends FastThreadLocalThread implements LendingTh
     }
 
     /** This thread only. */
-    Pass pass() {
+    EndOfPassTasks pass() {
         return pass;
     }
 

@@ -1,0 +1,166 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Decides for a process that is not a member whether it founds a group or waits to be added.
+ *
+ * <p>It founds one only if each wanted process has just answered that it is empty, wants the same, and has never met a
+ * group. The answers may be outdated a moment later. That is safe, because the runtime forms a group only when all
+ * founders have bound their storages to it.
+ */
+record BootstrapPlanner(GroupView now) {
+    Step next() {
+        Set<PeerId> answered = now.answers().keySet();
+        List<PeerId> members = now.saying(answered, report -> report.phase() == Phase.MEMBER);
+        if (now.own().phase() == Phase.RESTORED) {
+            return now.ifSettled(asBackup());
+        } else if (!members.isEmpty()) {
+            return new Step.Wait(awaitGroup(members));
+        } else if (now.own().hasGroup() || now.metGroupAt().isPresent()) {
+            return new Step.Wait(awaitLostGroup());
+        } else if (now.own().phase() == Phase.FOUNDING) {
+            return new Step.Wait(awaitFounders());
+        }
+        return now.ifSettled(asEmpty());
+    }
+
+    /** Returns whether this process may found the group, and has heard of none although one had the time to reach it. */
+    boolean awaitsFounding() {
+        return (now.own().phase() == Phase.EMPTY || now.own().phase() == Phase.FOUNDING)
+                && now.own().refusesFounding().isEmpty()
+                && now.wanted().isSettled()
+                && now.saying(now.answers().keySet(), Report::hasGroup).isEmpty();
+    }
+
+    private String awaitGroup(List<PeerId> members) {
+        if (now.wanted().failure().isEmpty() && !now.wanted().contains(now.self())) {
+            return now.self() + " is neither a member nor wanted; stop it, or add it to the wanted members";
+        }
+        PeerId best = now.saying(members, report -> !report.ledMembers().isEmpty()).stream()
+                .findFirst()
+                .orElse(members.get(0));
+        return "waits until the group adds this replica"
+                + now.report(best)
+                        .flatMap(Report::advice)
+                        .map(advice -> "; " + best + " says: " + advice)
+                        .orElse("");
+    }
+
+    private String awaitLostGroup() {
+        return "a group exists or has existed, according to "
+                + (now.own().hasGroup()
+                        ? "the data of " + now.self()
+                        : now.metGroupAt().orElseThrow())
+                + ", but no member answers. Start the members. If all their data is lost, restore a backup;"
+                + " to begin empty, stop all processes, delete their data and start them";
+    }
+
+    private String awaitFounders() {
+        Membership founders = now.own().standing().founders().orElseThrow();
+        List<PeerId> missing = founders.voters().stream()
+                .filter(peer -> !now.says(peer, report -> isFounding(report, founders)))
+                .toList();
+        return "founds the group " + founders
+                + (missing.isEmpty()
+                        ? ". If this lasts, see the logs: a founder may have another engine or other settings. Then"
+                                + " correct them, and delete its data"
+                        : ", and waits for " + missing
+                                + ". Start them. If the group was never formed, delete the data of " + now.self());
+    }
+
+    private static boolean isFounding(Report report, Membership founders) {
+        return report.phase() == Phase.FOUNDING && report.standing().founders().equals(Optional.of(founders));
+    }
+
+    private Step asBackup() {
+        if (now.metGroupAt().isPresent()) {
+            return new Step.Wait("has a restored backup, but "
+                    + now.metGroupAt().get() + " belongs to a group. To join"
+                    + " that group, delete the data of " + now.self() + ". To use the backup, delete the data of all"
+                    + " others and restart " + now.self());
+        }
+        Set<PeerId> wanted = now.wanted().members().keySet();
+        return now.disagreement(wanted)
+                .or(() -> unwanted(wanted))
+                .or(() -> blocker(
+                        wanted, report -> report.phase() == Phase.EMPTY || report.equals(now.own()), "use the backup"))
+                .orElseGet(() -> new Step.Found(Membership.of(List.of(now.self()))));
+    }
+
+    /** Completes what others have begun, even if the list has changed since. They cannot take it back. */
+    private Step asEmpty() {
+        Optional<Membership> begun = now.answers().values().stream()
+                .map(Answer::report)
+                .filter(report -> report.phase() == Phase.FOUNDING)
+                .flatMap(report -> report.standing().founders().stream())
+                .findFirst();
+        Set<PeerId> founders = begun.<Set<PeerId>>map(Membership::voters)
+                .orElse(now.wanted().members().keySet());
+        Set<PeerId> needed = new TreeSet<>(founders);
+        needed.addAll(now.wanted().members().keySet());
+        Predicate<Report> agrees = report -> report.refusesFounding().isEmpty()
+                && (report.phase() == Phase.EMPTY
+                        || begun.filter(those -> isFounding(report, those)).isPresent());
+        return now.disagreement(needed)
+                .or(() -> unwanted(needed))
+                .or(() -> blocker(needed, agrees, "found a group"))
+                .orElseGet(() -> founders.contains(now.self())
+                        ? found(begun, founders)
+                        : new Step.Wait("waits until " + founders + " have founded the group"));
+    }
+
+    private Step found(Optional<Membership> begun, Set<PeerId> founders) {
+        try {
+            return new Step.Found(
+                    begun.orElseGet(() -> Membership.of(founders, now.saying(founders, Report::isWitness))));
+        } catch (IllegalArgumentException e) {
+            return new Step.Wait("cannot found a group: " + e.getMessage());
+        }
+    }
+
+    private Optional<Step> unwanted(Set<PeerId> needed) {
+        return needed.contains(now.self())
+                ? Optional.empty()
+                : Optional.of(new Step.Wait(now.self() + " is not among the wanted members " + needed));
+    }
+
+    private Optional<Step> blocker(Set<PeerId> needed, Predicate<Report> agrees, String purpose) {
+        List<PeerId> silent =
+                needed.stream().filter(peer -> now.report(peer).isEmpty()).toList();
+        return now.saying(needed, report -> !report.health().isLive() || !agrees.test(report)).stream()
+                .findFirst()
+                .map(peer -> "does not " + purpose + ", because " + peer + " "
+                        + objection(now.report(peer).orElseThrow()))
+                .or(() -> silent.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of("waits for an answer from " + silent + ", which may have the data of a group;"
+                                + " start all wanted members, each with this group"))
+                .map(Step.Wait::new);
+    }
+
+    private static String objection(Report report) {
+        if (!report.health().isLive()) {
+            return "has stopped: " + report.health().problem().orElse("");
+        }
+        return switch (report.phase()) {
+            case EMPTY -> report.refusesFounding().orElse("is empty");
+            case RESTORED -> "has a restored backup, which only one process may have";
+            case FOUNDING ->
+                report.refusesFounding()
+                        .orElseGet(() -> "founds the group "
+                                + report.standing().founders().orElseThrow()
+                                + "; if that was never formed, delete its data");
+            case OUTSIDE, MEMBER -> "belongs to a group";
+        };
+    }
+}

@@ -1,0 +1,326 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides on a member how the members change next. Only the leader takes the step; the others show it.
+ *
+ * <p>Each step adds or removes one voter, and depends only on the present situation, so the next leader continues. A member
+ * with a new storage is removed, and is then missing like any other. For {@link ApprovedMembers}, a step can also
+ * replace a voter.
+ */
+final class MembershipReconciler {
+    private static final String REMEDY = "Give them their disks back. Otherwise stop all processes, and run consenso"
+            + " recover on one that has its data, or restore a backup";
+
+    private final GroupView now;
+    private final PeerHealth peerHealth;
+    private final Membership members;
+    private final Wanted wanted;
+    private final Optional<PeerId> leader;
+
+    /** Whether an unwanted voter stays until one change replaces it with its successor. */
+    private final boolean replaces;
+
+    MembershipReconciler(GroupView now, Optional<PeerId> leader, long settleNanos, boolean mayReplace) {
+        this.now = now;
+        this.leader = leader;
+        peerHealth = new PeerHealth(now, settleNanos);
+        members = now.members();
+        wanted = now.wanted();
+        replaces = mayReplace && members.voters().size() >= wanted.members().size();
+    }
+
+    /** Returns the possible steps, the most urgent first. A later one is for when the earlier ones are refused. */
+    List<Step> next() {
+        Set<PeerId> concerned = new TreeSet<>(members.members().keySet());
+        concerned.addAll(wanted.members().keySet());
+        concerned.removeIf(peerHealth::isForeign);
+        try {
+            return outdated(concerned)
+                    .or(() -> lossOfMajority(members.voters()))
+                    .or(() -> members.change()
+                            .filter(Membership.Change::isDecided)
+                            .flatMap(change -> lossOfMajority(change.voters())))
+                    .or(this::lackOfMajority)
+                    .or(() -> now.disagreement(concerned))
+                    .or(() -> members.change().map(this::onChangeInProgress))
+                    .map(List::of)
+                    .orElseGet(this::changes)
+                    .stream()
+                    .map(now::ifSettled)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            return List.of(new Step.Wait("cannot reach the wanted members: " + e.getMessage()));
+        }
+    }
+
+    private List<Step> changes() {
+        List<Step> steps = new ArrayList<>(removeUseless());
+        steps.addAll(removeHealthy(urgent()));
+        steps.addAll(add());
+        storeAddresses().ifPresent(steps::add);
+        List<PeerId> lacking =
+                among(wanted.members().keySet(), peer -> !members.isVoter(peer) || !peerHealth.isHealthy(peer));
+        // A healthy member stays until the wanted ones can do without it.
+        if (lacking.isEmpty()) {
+            steps.addAll(removeHealthy(among(members.members().keySet(), peer -> !wanted.contains(peer))));
+        } else if (lacking.stream().allMatch(this::isSurplusWitness)) {
+            among(members.witnesses(), peer -> !wanted.contains(peer))
+                    .forEach(peer -> steps.add(remove(peer, "is not wanted")));
+        }
+        return steps.isEmpty() ? List.of(lacking.isEmpty() ? new Step.Rest() : awaitWanted(lacking)) : steps;
+    }
+
+    /** With old members, this process would take replaced storages for lost ones. */
+    private Optional<Step> outdated(Set<PeerId> peers) {
+        return first(peers, peerHealth::isAhead)
+                .map(peer -> new Step.Wait(peer + " knows newer members; "
+                        + (wanted.contains(now.self())
+                                ? "this replica waits for them"
+                                : "stop this process if it is not wanted")));
+    }
+
+    private Optional<Step> lackOfMajority() {
+        Set<PeerId> concerned = new TreeSet<>(members.voters());
+        // The next voters decide, too.
+        members.change().filter(Membership.Change::isDecided).ifPresent(change -> concerned.addAll(change.voters()));
+        List<PeerId> unhealthy = among(concerned, peer -> !peerHealth.isHealthy(peer));
+        if (!isTooMany(among(unhealthy, members::isVoter), members.voters())) {
+            return Optional.empty();
+        }
+        // After a restore or a recovery, this process is the one that is left over.
+        List<PeerId> serving = now.saying(
+                among(unhealthy, peerHealth::isForeign),
+                report -> report.health().isReady());
+        if (isTooMany(serving, members.voters())) {
+            return Optional.of(new Step.Wait(
+                    serving + " serve another group or history; to join it, delete the data of " + now.self()));
+        }
+        return Optional.of(
+                new Step.Wait("waits for a healthy majority: " + peerHealth.describe(unhealthy) + lossBesideWitness()));
+    }
+
+    /** A witness elects no replica that lacks a command, so one lost disk can stop the group. */
+    private String lossBesideWitness() {
+        List<PeerId> lost =
+                among(members.voters(), peer -> !members.isWitness(peer) && peerHealth.hasLostStorage(peer));
+        boolean allAnswer = now.answers().keySet().containsAll(members.voters());
+        return lost.isEmpty() || members.witnesses().isEmpty() || !allAnswer
+                ? ""
+                : ". If this lasts, only " + lost + " had the newest commands. " + REMEDY;
+    }
+
+    private Optional<Step> lossOfMajority(Set<PeerId> voters) {
+        List<PeerId> lost = among(voters, peerHealth::hasLostStorage);
+        if (!isTooMany(lost, voters)) {
+            return Optional.empty();
+        }
+        List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
+        List<PeerId> silent = among(voters, peer -> now.report(peer).isEmpty());
+        return Optional.of(new Step.Wait("the majority is lost"
+                + (founding.isEmpty()
+                        ? ": "
+                        : ", unless " + founding
+                                + " complete the founding, for which all founders must reach each other"
+                                + (silent.isEmpty() ? "" : ": " + peerHealth.describe(silent))
+                                + ". If they can, ")
+                + lost + " of " + voters + " have lost their data. " + REMEDY));
+    }
+
+    /** Returns whether the voters have no majority without these. */
+    private static boolean isTooMany(List<PeerId> missing, Set<PeerId> voters) {
+        return 2 * missing.size() >= voters.size();
+    }
+
+    /** Ends a change that cannot complete, because it would keep the group from all others. */
+    private Step onChangeInProgress(Membership.Change change) {
+        List<PeerId> joining = among(change.voters(), peer -> !members.isVoter(peer));
+        List<PeerId> failed = among(
+                joining,
+                peer -> !wanted.contains(peer)
+                        || peerHealth.hasLostStorage(peer)
+                        || (now.report(peer).isPresent()
+                                ? !peerHealth.isUsable(peer)
+                                : !now.heardLately().contains(peer)));
+        List<PeerId> behind = among(change.voters(), peer -> !peerHealth.isHealthy(peer));
+        if (!change.isDecided() && !failed.isEmpty()) {
+            return new Step.Change("stops adding " + failed, members.withoutChange());
+        } else if (!change.isDecided() && !joining.isEmpty() && !urgent().isEmpty()) {
+            return new Step.Change("stops adding " + joining + ", to remove " + urgent(), members.withoutChange());
+        } else if (!change.isDecided() && isTooMany(among(behind, members::isVoter), change.voters())) {
+            return new Step.Change(
+                    "stops the change to " + change.voters() + ", which have no healthy majority",
+                    members.withoutChange());
+        } else if (!change.isDecided()
+                && joining.isEmpty()
+                && behind.stream().anyMatch(peerHealth::hasLongLostStorage)) {
+            // A removal waits only for a quorum. One of a fixed size can be more than a majority.
+            return new Step.Change(
+                    "stops the change to " + change.voters() + ": " + peerHealth.describe(behind),
+                    members.withoutChange());
+        }
+        return new Step.Wait("changes the voters to " + change.voters()
+                + (behind.isEmpty() ? "" : ": " + peerHealth.describe(behind)));
+    }
+
+    /** The group tolerates at least as many failures without these members. */
+    private List<Step> removeUseless() {
+        List<PeerId> all = among(members.members().keySet(), this::mayLeave);
+        List<PeerId> failed = among(all, peer -> !wanted.contains(peer) && !peerHealth.isHealthy(peer));
+        return Stream.concat(
+                        all.stream()
+                                .filter(peerHealth::hasLostStorage)
+                                .map(peer -> remove(peer, peerHealth.describe(peer))),
+                        failed.stream()
+                                .filter(peer -> !awaitsSuccessor(peer))
+                                .filter(peer -> failed.size() > 1 || !isWorthWaitingFor(peer))
+                                .map(peer -> remove(peer, "is not wanted")))
+                .toList();
+    }
+
+    private boolean awaitsSuccessor(PeerId peer) {
+        return replaces
+                && members.isVoter(peer)
+                && members.voters().size() == wanted.members().size();
+    }
+
+    /**
+     * An unwanted voter may only restart, but is never added again. Without a successor, its removal from an odd number of
+     * voters gains nothing now, and the group would tolerate one failure less than it could.
+     */
+    private boolean isWorthWaitingFor(PeerId peer) {
+        int voters = members.voters().size();
+        return members.isVoter(peer)
+                && voters % 2 == 1
+                && voters <= wanted.members().size()
+                && among(wanted.members().keySet(), other -> !members.isVoter(other) && peerHealth.isUsable(other))
+                        .isEmpty();
+    }
+
+    /**
+     * Returns the unwanted voters that are about to stop, if that would cost the majority and their removal keeps it. The
+     * healthy voters that stay must be a majority of the wanted members, so no command gets fewer copies than planned.
+     */
+    private List<PeerId> urgent() {
+        List<PeerId> stopping =
+                among(members.voters(), peer -> !wanted.contains(peer) && now.says(peer, Report::stopsSoon));
+        List<PeerId> missing = among(members.voters(), peer -> stopping.contains(peer) || !peerHealth.isHealthy(peer));
+        int staying = among(members.voters(), peer -> wanted.contains(peer) && peerHealth.isHealthy(peer))
+                .size();
+        boolean areEnough =
+                2 * staying > Math.max(wanted.members().size(), members.voters().size() - stopping.size());
+        return areEnough && isTooMany(missing, members.voters()) ? among(stopping, this::mayLeave) : List.of();
+    }
+
+    /** At most half of the voters can be witnesses. */
+    private boolean mayLeave(PeerId peer) {
+        return members.isWitness(peer)
+                || !members.isVoter(peer)
+                || 2 * members.witnesses().size() < members.voters().size();
+    }
+
+    private boolean isSurplusWitness(PeerId peer) {
+        return !members.isVoter(peer)
+                && peerHealth.isUsable(peer)
+                && now.says(peer, Report::isWitness)
+                && 2 * members.witnesses().size() >= members.voters().size();
+    }
+
+    private List<Step> add() {
+        return wanted.members().keySet().stream()
+                .filter(peer -> !members.isVoter(peer) && peerHealth.isUsable(peer) && !isSurplusWitness(peer))
+                .filter(peer -> !members.contains(peer) || !peerHealth.hasLostStorage(peer))
+                .sorted(Comparator.comparing(peer -> now.says(peer, Report::isWitness)))
+                .flatMap(peer -> add(peer).stream())
+                .toList();
+    }
+
+    /** The only voter has no successor as leader yet, so it is removed in a later step. */
+    private List<Step> add(PeerId peer) {
+        Membership added = with(members, peer, now.says(peer, Report::isWitness));
+        if (!replaces || members.voters().size() == 1) {
+            return List.of(new Step.Change("adds " + peer, added));
+        }
+        PeerId old = Collections.min(
+                among(members.voters(), voter -> !wanted.contains(voter)), Comparator.comparing(peerHealth::isHealthy));
+        List<Step> handOvers = leader.equals(Optional.of(old)) ? handOvers() : List.of();
+        return handOvers.isEmpty()
+                ? List.of(new Step.Change("replaces " + old + " with " + peer, added.without(old)))
+                : handOvers;
+    }
+
+    /** With stored addresses, the members find each other even while the source fails. */
+    private Optional<Step> storeAddresses() {
+        List<PeerId> moved = among(
+                members.voters(),
+                peer -> wanted.contains(peer) && !members.member(peer).address().equals(wanted.address(peer)));
+        Membership next = members;
+        for (PeerId peer : moved) {
+            next = with(next, peer, members.isWitness(peer));
+        }
+        return moved.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Step.Change("stores the addresses of " + moved, next));
+    }
+
+    private Step awaitWanted(List<PeerId> lacking) {
+        Predicate<PeerId> isBarred = peer -> isSurplusWitness(peer)
+                || (members.contains(peer) && peerHealth.hasLostStorage(peer) && !mayLeave(peer));
+        return new Step.Wait(
+                lacking.stream().allMatch(isBarred)
+                        ? "cannot add " + lacking.get(0) + ", because at most half of the voters can be witnesses;"
+                                + " take a witness from the wanted members, or add a member with data"
+                        : peerHealth.describe(lacking));
+    }
+
+    private List<Step> removeHealthy(List<PeerId> unwanted) {
+        if (leader.filter(unwanted::contains).isPresent()) {
+            List<Step> handOvers = handOvers();
+            return handOvers.isEmpty()
+                    ? List.of(new Step.Wait("all wanted members are witnesses; add one with data"))
+                    : handOvers;
+        }
+        return first(unwanted, members::isWitness).or(() -> unwanted.stream().findFirst()).stream()
+                .map(peer -> remove(peer, "is not wanted"))
+                .toList();
+    }
+
+    private List<Step> handOvers() {
+        return wanted.members().keySet().stream()
+                .filter(peer -> members.isVoter(peer) && !members.isWitness(peer) && peerHealth.isHealthy(peer))
+                .<Step>map(Step.HandOver::new)
+                .toList();
+    }
+
+    private Step remove(PeerId peer, String reason) {
+        return new Step.Change("removes " + peer + ", which " + reason, members.without(peer));
+    }
+
+    private Membership with(Membership before, PeerId peer, boolean isWitness) {
+        String address = wanted.address(peer);
+        return isWitness ? before.withWitness(peer, address) : before.withVoter(peer, address);
+    }
+
+    private static List<PeerId> among(Collection<PeerId> peers, Predicate<PeerId> condition) {
+        return peers.stream().filter(condition).toList();
+    }
+
+    private static Optional<PeerId> first(Collection<PeerId> peers, Predicate<PeerId> condition) {
+        return peers.stream().filter(condition).findFirst();
+    }
+}

@@ -1,0 +1,113 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Tells a member in which condition the other processes are, from their answers.
+ *
+ * @param settleNanos how long a founder may take longer than the others to become a member
+ */
+record PeerHealth(GroupView now, long settleNanos) {
+    /** Returns whether the peer has the storage that the group knows, and is ready. */
+    boolean isHealthy(PeerId peer) {
+        return now.members().contains(peer)
+                && now.says(
+                        peer,
+                        report -> report.phase() == Phase.MEMBER
+                                && report.health().isReady()
+                                && !isForeign(peer)
+                                && !hasOtherStorage(peer, report));
+    }
+
+    /** Returns whether the peer runs, and has no data that would keep it from following this group. */
+    boolean isUsable(PeerId peer) {
+        return now.says(peer, report -> report.health().isLive()) && !isForeign(peer);
+    }
+
+    /** Returns whether this member has said that it lacks its storage, after the members last changed. */
+    boolean hasLostStorage(PeerId peer) {
+        Answer answer = now.answers().get(peer);
+        if (answer == null || !isUsable(peer) || peer.equals(now.self())) {
+            return false;
+        }
+        long sinceChange = answer.askedAtNanos() - now.membersSinceNanos();
+        return switch (answer.report().phase()) {
+            case EMPTY, RESTORED -> sinceChange >= 0;
+            // It cannot become a member by itself if another founder is gone.
+            case FOUNDING -> sinceChange >= settleNanos;
+            case OUTSIDE, MEMBER -> sinceChange >= 0 && hasOtherStorage(peer, answer.report());
+        };
+    }
+
+    /** As {@link #hasLostStorage}, but the members have not changed for some time. */
+    boolean hasLongLostStorage(PeerId peer) {
+        Answer answer = now.answers().get(peer);
+        return answer != null && hasLostStorage(peer) && answer.askedAtNanos() - now.membersSinceNanos() >= settleNanos;
+    }
+
+    /** Before their first change, the members contain no storage ids. Then a founder is a member from the start. */
+    private boolean hasOtherStorage(PeerId peer, Report report) {
+        long known = now.members().member(peer).storageId();
+        return known == 0
+                ? report.phase() == Phase.OUTSIDE
+                : known != report.standing().storageId();
+    }
+
+    /** Returns whether the peer knows committed members that this process lacks. */
+    boolean isAhead(PeerId peer) {
+        return !isForeign(peer)
+                && now.says(
+                        peer, report -> report.membersIndex() > now.members().index());
+    }
+
+    /** Returns whether the peer has said that it has the data of another group or history. */
+    boolean isForeign(PeerId peer) {
+        return now.says(peer, report -> differs(report) || isOfEarlierGroup(peer, report));
+    }
+
+    private boolean differs(Report report) {
+        if (!report.hasGroup()) {
+            return report.phase() == Phase.RESTORED;
+        }
+        Report own = now.own();
+        return !report.standing().founders().equals(own.standing().founders())
+                || report.identity()
+                        .flatMap(other -> own.identity().filter(other::differsFrom))
+                        .isPresent();
+    }
+
+    /** While a member is silent, a new group has no id. Only a member can learn it before a replica that is ready. */
+    private boolean isOfEarlierGroup(PeerId peer, Report report) {
+        return report.groupId() != 0
+                && now.own().groupId() == 0
+                && now.own().health().isReady()
+                && (!now.members().contains(peer) || hasOtherStorage(peer, report));
+    }
+
+    /** Says what is wrong with these peers. */
+    String describe(List<PeerId> peers) {
+        return peers.stream().map(peer -> peer + " " + describe(peer)).collect(Collectors.joining("; "));
+    }
+
+    String describe(PeerId peer) {
+        Optional<Report> report = now.report(peer);
+        if (report.isEmpty()) {
+            return now.wanted().contains(peer)
+                    ? "does not answer (start it, or take it from the wanted members)"
+                    : "does not answer (start it, so that it can be removed)";
+        } else if (isForeign(peer)) {
+            return "has the data of another group or history (if that is the wrong one, delete it there)";
+        } else if (now.members().contains(peer) && hasLostStorage(peer)) {
+            return report.get().phase() == Phase.FOUNDING
+                    ? "has lost its data, or still founds the group"
+                    : "has lost its data";
+        }
+        return "is not ready (" + report.get().health().problem().orElse("not a voter yet") + ")";
+    }
+}

@@ -1,0 +1,157 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.Role;
+import io.consenso.Status;
+import io.consenso.runtime.NodeAccess;
+import io.consenso.runtime.Replica;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/** Takes the steps of the autopilot, one at a time, and tells operators what it waits for. One thread at a time. */
+final class StepExecutor {
+    private static final Logger LOG = ForeignText.logger(Autopilot.class);
+
+    private final Replica replica;
+    private final String name;
+    private final AutopilotOptions options;
+    private final Runnable onEnd;
+    private Optional<Attempt> last = Optional.empty();
+
+    /** The last attempt of each step that is still possible. */
+    private final Map<Step, Attempt> attempts = new HashMap<>();
+
+    private OptionalLong waitsSinceNanos = OptionalLong.empty();
+    private Optional<CompletableFuture<Bytes>> waking = Optional.empty();
+    private Optional<String> logged = Optional.empty();
+
+    /**
+     * @param failure completes with the reason, or empty after a success
+     * @param failureBefore that of the previous attempt
+     */
+    private record Attempt(
+            long index, long atNanos, CompletableFuture<Optional<String>> failure, Optional<String> failureBefore) {
+        Optional<String> lastFailure() {
+            return failure.getNow(failureBefore);
+        }
+    }
+
+    /** @param onEnd runs when a step has succeeded or failed */
+    StepExecutor(Replica replica, String name, AutopilotOptions options, Runnable onEnd) {
+        this.onEnd = onEnd;
+        this.replica = replica;
+        this.name = name;
+        this.options = options;
+    }
+
+    /**
+     * Takes the first step that has not been tried, or else the one that has waited longest. So a step that is refused for
+     * ever keeps the group from no other.
+     *
+     * @param steps at least one; the first is shown
+     * @param status that on which the steps are based
+     * @param approval tells whether a change of the members may begin; see {@link ApprovedMembers}
+     */
+    void take(List<Step> steps, Status status, BooleanSupplier approval, long nowNanos) {
+        attempts.keySet().retainAll(steps);
+        long index = status.membership().index();
+        // The future of an addition lasts until the member has caught up, but the members show that it has begun.
+        boolean isBusy = last.filter(attempt -> !attempt.failure().isDone() && attempt.index() == index)
+                .isPresent();
+        // A busy autopilot takes no step, and does not ask, because that would end the approval of its last one.
+        boolean isApproved = isBusy || approval.getAsBoolean();
+        // Ending a change needs no approval, because it keeps the voters.
+        Predicate<Step> isHeldBack = step -> !isApproved
+                && step instanceof Step.Change
+                && status.membership().change().isEmpty();
+        steps.stream()
+                .filter(isHeldBack.negate())
+                .filter(step -> !isBusy && isOwn(step, status) && waitedNanos(step, nowNanos) >= options.freshNanos())
+                .min(Comparator.comparingLong(step -> -waitedNanos(step, nowNanos)))
+                .ifPresent(step -> attempt(step, index, nowNanos));
+        String remark = isHeldBack.test(steps.get(0))
+                ? ", once the source of the wanted members has seen the last change"
+                : failureOf(steps.get(0)).map(why -> ", but that fails: " + why).orElse("");
+        advise(steps.get(0).advice().map(text -> text + remark), nowNanos);
+    }
+
+    /**
+     * A replica that sleeps does not notice that its leader is gone, so no leader would take the next step. One
+     * success is enough, because a leader without an autopilot is always silent.
+     */
+    void wakeIf(boolean isLeaderGone) {
+        if (!isLeaderGone) {
+            waking = Optional.empty();
+        } else if (waking.isEmpty() || waking.get().isCompletedExceptionally()) {
+            waking = Optional.of(NodeAccess.wake(replica));
+        }
+    }
+
+    private long waitedNanos(Step step, long nowNanos) {
+        Attempt attempt = attempts.get(step);
+        return attempt == null ? Long.MAX_VALUE : nowNanos - attempt.atNanos();
+    }
+
+    private Optional<String> failureOf(Step step) {
+        return Optional.ofNullable(attempts.get(step)).flatMap(Attempt::lastFailure);
+    }
+
+    private void attempt(Step step, long index, long nowNanos) {
+        LOG.atLevel(attempts.containsKey(step) ? Level.DEBUG : Level.INFO)
+                .log("{}: {}", name, step.advice().orElseThrow());
+        Attempt attempt = new Attempt(index, nowNanos, begin(step), failureOf(step));
+        attempts.put(step, attempt);
+        last = Optional.of(attempt);
+        var unused = attempt.failure().thenRun(onEnd);
+    }
+
+    private static boolean isOwn(Step step, Status status) {
+        boolean leads = status.role() == Role.LEADER && status.membership().index() <= status.commitIndex();
+        return step instanceof Step.Found || (leads && (step instanceof Step.Change || step instanceof Step.HandOver));
+    }
+
+    @SuppressWarnings("deprecation") // a step is based on what this leader knows, so it must not reach the next one
+    private CompletableFuture<Optional<String>> begin(Step step) {
+        CompletableFuture<?> done = CompletableFuture.completedFuture(true);
+        try {
+            if (step instanceof Step.Found found) {
+                replica.found(found.founders());
+            } else if (step instanceof Step.Change change) {
+                done = replica.changeMembership(change.next());
+            } else if (step instanceof Step.HandOver handOver) {
+                done = replica.transferLeadership(handOver.to());
+            }
+        } catch (IllegalArgumentException e) {
+            done = CompletableFuture.failedFuture(e);
+        }
+        return done.handle((result, failure) -> Optional.ofNullable(failure).map(ForeignText::reason));
+    }
+
+    /** Warns only of what lasts, because each restart of a member causes a short wait. */
+    private void advise(Optional<String> advice, long nowNanos) {
+        replica.advise(advice);
+        if (advice.isEmpty()) {
+            logged.ifPresent(warning -> LOG.info("{}: the group has the wanted members, and all are ready", name));
+            logged = advice;
+            waitsSinceNanos = OptionalLong.empty();
+        } else if (waitsSinceNanos.isEmpty()) {
+            waitsSinceNanos = OptionalLong.of(nowNanos);
+        } else if (!advice.equals(logged) && nowNanos - waitsSinceNanos.getAsLong() >= 2 * options.freshNanos()) {
+            LOG.warn("{}: {}", name, ForeignText.line(advice.get()));
+            logged = advice;
+            waitsSinceNanos = OptionalLong.of(nowNanos);
+        }
+    }
+}
