@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.engine.EngineFactory.Boot;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.parts.ElectionDelays;
@@ -21,7 +22,6 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -57,26 +57,18 @@ final class PaxosState {
     private long roundSeen;
     private long nowNanos;
 
-    PaxosState(
-            PeerId self,
-            PaxosOptions options,
-            RandomGenerator random,
-            Records records,
-            HardState hardState,
-            Predicate<Membership> isMember,
-            Membership membership,
-            Optional<SnapshotMeta> snapshot,
-            long nowNanos) {
-        this.self = self;
+    PaxosState(Boot boot, PaxosOptions options, Records records, HardState hardState) {
+        self = boot.self();
         this.options = options;
-        this.random = random;
+        random = boot.random();
         this.records = records;
         promised = hardState.promised();
         storedChosen = hardState.watermark();
         incarnation = hardState.incarnation();
-        this.snapshot = snapshot;
-        this.nowNanos = nowNanos;
-        configurations = new Configurations(self, isMember, options, membership);
+        snapshot = boot.snapshot();
+        nowNanos = boot.nowNanos();
+        Membership membership = snapshot.map(SnapshotMeta::membership).orElse(boot.initial());
+        configurations = new Configurations(self, boot::isIn, options, membership);
         electionTimeoutNanos = options.electionTimeout().toNanos();
         heartbeatNanos = options.heartbeatInterval().toNanos();
         delays = new ElectionDelays(electionTimeoutNanos, random);

@@ -55,17 +55,7 @@ final class Recovery {
             records.compactTo(boot.snapshot().get().position());
             chosen = snapshotIndex;
         }
-        Membership membership = boot.snapshot().map(SnapshotMeta::membership).orElse(boot.initial());
-        PaxosState state = new PaxosState(
-                boot.self(),
-                options,
-                boot.random(),
-                records,
-                stored,
-                boot::isIn,
-                membership,
-                boot.snapshot(),
-                boot.nowNanos());
+        PaxosState state = new PaxosState(boot, options, records, stored);
         state.setChosen(chosen);
         state.promise(Math.max(state.promised(), highestBallot(log)));
         return state;

@@ -6,13 +6,13 @@ import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.engine.EngineFactory.Boot;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.parts.ElectionDelays;
 import io.consenso.engine.parts.Outbox;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -39,24 +39,16 @@ final class RaftState {
     private long nowNanos;
     private long extendedAt;
 
-    RaftState(
-            PeerId self,
-            RaftOptions options,
-            RandomGenerator random,
-            RaftLog log,
-            HardState hardState,
-            Predicate<Membership> isMember,
-            Membership membership,
-            Optional<SnapshotMeta> snapshot,
-            long nowNanos) {
-        this.self = self;
+    RaftState(Boot boot, RaftOptions options, RaftLog log, HardState hardState) {
+        self = boot.self();
         this.options = options;
-        this.random = random;
+        random = boot.random();
         this.log = log;
         this.hardState = hardState;
-        memberships = new Memberships(self, isMember, membership);
-        this.snapshot = snapshot;
-        this.nowNanos = nowNanos;
+        snapshot = boot.snapshot();
+        nowNanos = boot.nowNanos();
+        Membership membership = snapshot.map(SnapshotMeta::membership).orElse(boot.initial());
+        memberships = new Memberships(self, boot::isIn, membership);
         commitIndex = snapshot.map(SnapshotMeta::index).orElse(0L);
         electionTimeoutNanos = options.electionTimeout().toNanos();
         delays = new ElectionDelays(electionTimeoutNanos, random);

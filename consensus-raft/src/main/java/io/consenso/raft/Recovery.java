@@ -36,17 +36,7 @@ final class Recovery {
                     log.floor().index() == 0,
                     "the log starts after " + log.floor() + ", but there is no snapshot of the entries before");
         }
-        Membership membership = boot.snapshot().map(SnapshotMeta::membership).orElse(boot.initial());
-        RaftState state = new RaftState(
-                boot.self(),
-                options,
-                boot.random(),
-                log,
-                hardState,
-                boot::isIn,
-                membership,
-                boot.snapshot(),
-                boot.nowNanos());
+        RaftState state = new RaftState(boot, options, log, hardState);
         findMemberships(state, boot.log().lastIndexToInspect());
         // A fetched snapshot can be durable before the term in which the leader offered it.
         if (snapshotEpoch > hardState.term()) {
