@@ -17,6 +17,10 @@ import java.util.function.Predicate;
  * <p>It founds one only if each wanted process has just answered that it is empty, wants the same, and has never met a
  * group. The answers may be outdated a moment later. That is safe, because the runtime forms a group only when all
  * founders have bound their storages to it.
+ *
+ * <p>For example, A, B and C are wanted and empty. While C is silent, A and B wait, because C may have the data of a
+ * group. When C answers that it is empty, all three found the group. If C later returns with an empty disk, A and B
+ * answer as members, so C waits until their leader adds it.
  */
 record BootstrapPlanner(GroupView now) {
     Step next() {
@@ -97,7 +101,10 @@ record BootstrapPlanner(GroupView now) {
                 .orElseGet(() -> new Step.Found(Membership.of(List.of(now.self()))));
     }
 
-    /** Completes what others have begun, even if the list has changed since. They cannot take it back. */
+    /**
+     * Returns the step of an empty process. If a peer has begun to found a group, this process uses the same founders
+     * even if the list has changed since, because that peer has bound its storage to them.
+     */
     private Step asEmpty() {
         Optional<Membership> begun = now.answers().values().stream()
                 .map(Answer::report)

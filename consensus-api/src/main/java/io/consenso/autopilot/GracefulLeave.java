@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 
 /**
  * Keeps a process that is stopped and not wanted alive until the group can do without it. Its times count from its
- * creation, so the departures of several groups take no longer than one. Thread-safe.
+ * creation, so leaving several groups takes no longer than leaving one. Thread-safe.
  */
 final class GracefulLeave {
     private static final Logger LOG = ForeignText.logger(Autopilot.class);

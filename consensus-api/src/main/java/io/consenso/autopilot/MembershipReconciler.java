@@ -147,7 +147,7 @@ final class MembershipReconciler {
         return 2 * missing.size() >= voters.size();
     }
 
-    /** Ends a change that cannot complete, because it would keep the group from all others. */
+    /** Waits for the change in progress, or cancels it if it cannot complete, because it blocks all other changes. */
     private Step onChangeInProgress(Membership.Change change) {
         List<PeerId> joining = among(change.voters(), peer -> !members.isVoter(peer));
         List<PeerId> failed = among(
@@ -169,7 +169,8 @@ final class MembershipReconciler {
         } else if (!change.isDecided()
                 && joining.isEmpty()
                 && behind.stream().anyMatch(peerHealth::hasLongLostStorage)) {
-            // A removal waits only for a quorum. One of a fixed size can be more than a majority.
+            // A removal waits only for a quorum. But a quorum of a fixed size can be larger than a majority, and may
+            // need the voter that has lost its storage.
             return new Step.Change(
                     "stops the change to " + change.voters() + ": " + peerHealth.describe(behind),
                     members.withoutChange());
@@ -178,7 +179,10 @@ final class MembershipReconciler {
                 + (behind.isEmpty() ? "" : ": " + peerHealth.describe(behind)));
     }
 
-    /** The group tolerates at least as many failures without these members. */
+    /**
+     * Returns the removals of members that have lost their storage, or are both unwanted and unhealthy. The group
+     * tolerates at least as many failures without them.
+     */
     private List<Step> removeUseless() {
         List<PeerId> all = among(members.members().keySet(), this::mayLeave);
         List<PeerId> failed = among(all, peer -> !wanted.contains(peer) && !peerHealth.isHealthy(peer));
@@ -200,8 +204,11 @@ final class MembershipReconciler {
     }
 
     /**
-     * An unwanted voter may only restart, but is never added again. Without a successor, its removal from an odd number of
-     * voters gains nothing now, and the group would tolerate one failure less than it could.
+     * Returns whether to keep an unwanted voter that is unhealthy. It may just be restarting, and would never be added
+     * again once it is removed.
+     *
+     * <p>For example, one of three voters is down, and no successor runs yet. The other two tolerate no failure, with
+     * or without the removal. If the third stays and returns, the group tolerates one failure again.
      */
     private boolean isWorthWaitingFor(PeerId peer) {
         int voters = members.voters().size();

@@ -42,7 +42,7 @@ final class NodeChannel implements Transport.Receiver {
     private volatile List<NodeWatch> watches = List.of();
     private volatile boolean isSubscribed;
 
-    /** The autopilots that have the same share a watch. */
+    /** Autopilots with the same host and interval share a watch. */
     private record WatchKey(Host host, Duration interval) {}
 
     private NodeChannel(Node node) {

@@ -46,7 +46,10 @@ final class NodeWatch {
     private final long asker;
     private final long intervalNanos;
 
-    /** An autopilot that wakes needs an interval to ask, and then must not count the peer as answering any more. */
+    /**
+     * After this time without an answer, a peer counts as silent. It is one interval shorter than the life of an
+     * answer: a woken autopilot needs that interval to ask, and must then see the peer as silent, too.
+     */
     private final long silenceNanos;
 
     private final List<Watched> all = new CopyOnWriteArrayList<>();

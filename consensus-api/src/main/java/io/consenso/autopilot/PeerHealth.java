@@ -51,7 +51,11 @@ record PeerHealth(GroupView now, long settleNanos) {
         return answer != null && hasLostStorage(peer) && answer.askedAtNanos() - now.membersSinceNanos() >= settleNanos;
     }
 
-    /** Before their first change, the members contain no storage ids. Then a founder is a member from the start. */
+    /**
+     * Returns whether the peer's storage differs from the one that the group knows. Before its first change, the
+     * membership contains no storage ids. All members are founders then, so a peer that reports being outside the group
+     * cannot have its original storage.
+     */
     private boolean hasOtherStorage(PeerId peer, Report report) {
         long known = now.members().member(peer).storageId();
         return known == 0
@@ -82,7 +86,13 @@ record PeerHealth(GroupView now, long settleNanos) {
                         .isPresent();
     }
 
-    /** While a member is silent, a new group has no id. Only a member can learn it before a replica that is ready. */
+    /**
+     * Returns whether the peer has the id of an earlier group, while this group has no id to compare it with.
+     *
+     * <p>A new group has no id while one of its members is silent. Only a member can learn the id earlier than this
+     * ready replica. So if the peer knows an id, but is no member or has another storage, the id is that of another
+     * group.
+     */
     private boolean isOfEarlierGroup(PeerId peer, Report report) {
         return report.groupId() != 0
                 && now.own().groupId() == 0

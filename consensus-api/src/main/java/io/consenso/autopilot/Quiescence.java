@@ -68,13 +68,19 @@ final class Quiescence {
         return mayRest;
     }
 
-    /** The mere passing of time can end a wait. */
+    /**
+     * Returns whether only news can change these steps. A timeout can end a {@link Step.Wait} without any news, so a
+     * wait is final only after the grace period.
+     */
     private boolean isFinal(List<Step> steps, long unchangedNanos) {
         return steps.equals(List.of(new Step.Rest()))
                 || (unchangedNanos >= options.graceNanos() && steps.stream().allMatch(Step.Wait.class::isInstance));
     }
 
-    /** A wait for a turn is no silence of a peer, unless its process has stopped answering the polls. */
+    /**
+     * Subtracts a wait for a permit from the silence of the peers, because they were not asked in that time. A peer
+     * that has also stopped answering the polls really is silent, so its time keeps counting.
+     */
     void discountSilence(long waitedNanos) {
         for (PeerId peer : contacts) {
             if (!polled.contains(peer) || watch.isAnswering(peer)) {

@@ -30,7 +30,7 @@ final class RateLimiter {
         return isFree;
     }
 
-    /** Runs the task in a later interval, after those that have waited longer. It then has a turn. It must not block. */
+    /** Runs the task when a later interval has a permit for it, in the order of arrival. The task must not block. */
     synchronized void await(Runnable onPermit) {
         waiting.add(onPermit);
     }

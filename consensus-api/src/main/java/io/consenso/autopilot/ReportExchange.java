@@ -171,7 +171,10 @@ final class ReportExchange implements Transport.Receiver {
         firstWithGroup = firstWithGroup.or(() -> Optional.of(from));
     }
 
-    /** Returns what tells the rounds whether a peer that is asked says something else than in its last answer. */
+    /**
+     * Records a question or an answer. Returns the call that tells the scheduler whether the peer's report differs from
+     * its last answer. The caller runs it outside the lock.
+     */
     private synchronized Runnable note(PeerId from, Inquiry inquiry, Report report) {
         boolean hasRoom = askers.size() < WantedReader.MEMBERS_MAX || askers.containsKey(from);
         if (!inquiry.getAnswer() && report.standing().founders().isPresent() && hasRoom) {
@@ -229,7 +232,7 @@ final class ReportExchange implements Transport.Receiver {
         expected.put(peer, polledAtNanos);
     }
 
-    /** Takes a time in which the peer was not asked from its silence. */
+    /** Shortens the silence of the peer by a time in which it was not asked. */
     synchronized void discountSilence(PeerId peer, long nanos) {
         Answer answer = answers.get(peer);
         if (answer != null) {
@@ -249,7 +252,7 @@ final class ReportExchange implements Transport.Receiver {
         return true;
     }
 
-    /** Makes any frame of the other peers news. */
+    /** Forgets the answers of all other peers, so that their next frames count as news and wake the autopilot. */
     synchronized void forgetAllBut(Set<PeerId> peers) {
         answers.keySet().retainAll(peers);
     }

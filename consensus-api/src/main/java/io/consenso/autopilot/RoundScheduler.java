@@ -9,12 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Tells an autopilot when to ask its peers, when to decide, and when to rest.
  *
- * <p>It asks and decides once per interval. <em>News</em> is any sign that this process or a peer has changed. After urgent
- * news, it asks at once, and decides as soon as all have answered. Without news, it may rest: it then has no timer and
- * sends no question until the next news. The {@link NodeWatch} makes sure that each change becomes news.
+ * <p>It asks and decides once per interval. <em>News</em> is any sign that this process or a peer has changed. After
+ * urgent news, it asks at once, and decides as soon as all have answered. Without news, it may rest: it then has no
+ * timer and sends no question until the next news. The {@link NodeWatch} makes sure that each change becomes news.
  *
- * <p>Each question needs one of the {@link RateLimiter} of the process. Without one, the autopilot has no timer, and decides
- * nothing.
+ * <p>Each question needs a permit from a {@link RateLimiter} of the process. While it waits for the permit, the
+ * autopilot has no timer, and decides nothing.
  *
  * <p>The methods are thread-safe. The rounds run on the lane.
  */
@@ -74,7 +74,7 @@ final class RoundScheduler {
 
         void wake();
 
-        /** Called after a wait for a turn. */
+        /** Called after a wait for a permit. */
         void resume(long waitedNanos);
     }
 
@@ -114,7 +114,10 @@ final class RoundScheduler {
         queue();
     }
 
-    /** Starts a round if news has found no memory for one. Call it regularly, because a rest has no timer. */
+    /**
+     * Starts the round for news that could not be queued for lack of memory. Call it regularly, because a resting
+     * autopilot has no timer that would retry.
+     */
     void resume() {
         if (hasNews.get()) {
             queue();

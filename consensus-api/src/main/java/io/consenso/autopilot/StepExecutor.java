@@ -70,7 +70,8 @@ final class StepExecutor {
         // The future of an addition lasts until the member has caught up, but the members show that it has begun.
         boolean isBusy = last.filter(attempt -> !attempt.failure().isDone() && attempt.index() == index)
                 .isPresent();
-        // A busy autopilot takes no step, and does not ask, because that would end the approval of its last one.
+        // While a step is in progress, do not ask for approval: the source would take the question as the end of that
+        // step.
         boolean isApproved = isBusy || approval.getAsBoolean();
         // Ending a change needs no approval, because it keeps the voters.
         Predicate<Step> isHeldBack = step -> !isApproved

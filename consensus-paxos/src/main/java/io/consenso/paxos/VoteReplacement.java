@@ -115,7 +115,8 @@ final class VoteReplacement {
         Configurations configurations = new Configurations(lost.self(), any -> false, options, members);
         Quorums quorums = configurations.at(lost.index());
         List<Report> voters = lost.ofAllVoters(awaited(configurations));
-        // Otherwise they elect a leader. Until then, a removed one could still count the lost vote.
+        // If the other voters can elect a leader, wait for that election. Until then, a removed leader could still
+        // count the lost vote.
         boolean isNeeded = isNeeded(configurations.at(0)) || isNeeded(configurations.at(Long.MAX_VALUE));
         List<PeerId> reporting = voters.stream().map(Report::peer).toList();
         return isNeeded && quorums.meetsEveryQ2(reporting) ? voters : List.of();

@@ -101,7 +101,8 @@ final class EntryReplacement {
         Set<PeerId> newest =
                 Set.copyOf(quorum.voterSets().get(quorum.voterSets().size() - 1));
         boolean isInEveryCommit = !Quorum.isMajority(newest, peer -> !reporting.contains(peer));
-        // Otherwise they elect a leader. Until then, a removed one could still count an acknowledgement of the entry.
+        // If the other voters can elect a leader, wait for that election. Until then, a removed leader could still
+        // count an acknowledgement of the entry.
         boolean isNeeded = !quorum.isMajority(peer -> !peer.equals(lost.self()));
         return isInEveryCommit
                 && isNeeded

@@ -37,7 +37,10 @@ final class MissingCopies {
     private final List<String> arrived;
     private final int agreedCopies;
 
-    /** Without them nothing moves, and a rollout may start the next node only when this one is ready. */
+    /**
+     * Whether enough wanted nodes have joined to hold all copies. With fewer, nothing moves. A new node must not wait
+     * for a move then, because a rollout may start the next node only when the new node is ready.
+     */
     private final boolean hasEnoughNodes;
 
     /** Returns why nodes must wait, by node. Examines no row if all of them have had their answer. */
@@ -141,7 +144,10 @@ final class MissingCopies {
         return hasEnoughNodes && (hasOtherList || !view.list().members().containsKey(holder));
     }
 
-    /** Otherwise the number of copies is new, and the group cannot grow. */
+    /**
+     * Returns whether there are enough nodes for all copies. If not, the configured number of copies is new, and the
+     * group cannot grow to it yet.
+     */
     private boolean hasNodesForAllCopies(Row row) {
         return Table.holdersAnd(row, arrived).size() >= agreedCopies;
     }

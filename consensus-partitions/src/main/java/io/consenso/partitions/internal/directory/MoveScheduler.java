@@ -96,8 +96,12 @@ final class MoveScheduler {
     }
 
     /**
-     * A list that was taken back, or that a restored directory has forgotten, may still add a voter. That ends when the leader
-     * and a majority follow the present list, because each change needs the agreement of a majority.
+     * Sets or clears the doubt of a row. A row is in doubt while its partition may add a voter that the row does not
+     * name. This happens if the directory withdraws a list during a move, or has forgotten the list in a restore: the
+     * autopilots may still act on it.
+     *
+     * <p>The doubt ends when the leader and a majority report that they use the present list, because each change needs
+     * the agreement of a majority. Each doubt has a new number, so that an old report cannot clear it.
      */
     private Row withDoubt(Row row) {
         Row stored = view.table().row(row.getPartition());
@@ -175,7 +179,8 @@ final class MoveScheduler {
     private Optional<List<String>> grow(Row row, List<String> target, List<String> surplus, String leader) {
         boolean lacksCopy = answeringHolders(row) < target.size();
         Optional<List<String>> next = Table.without(target, row.getWantedList()).stream()
-                // One after another, or the costly steps of all moves would coincide. A busy node reports later.
+                // Start the moves to a node one after another, or their costly steps would coincide. A busy node
+                // reports its new copy later, and so gets the next move later.
                 .filter(node -> lacksCopy || !starting.contains(node))
                 .filter(node -> isClean(row, node) || isStillHolder(row, node))
                 .filter(node ->

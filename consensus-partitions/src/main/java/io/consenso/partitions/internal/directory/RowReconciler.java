@@ -68,8 +68,11 @@ final class RowReconciler {
     }
 
     /**
-     * Rules 1 and 4: an earlier list may have made the change. A wanted holder that has left must confirm its deletion like any
-     * other, because even the report of an empty replica may be outdated.
+     * Returns whether the step in the row can have led to these voters: the row names all of them, and no wanted holder
+     * has left. Otherwise an earlier list may have made the change, and the row must be reset (rules 1 and 4).
+     *
+     * <p>The reset also takes a wanted holder that has left off the list. That node must confirm its deletion before it
+     * gets the partition again, because even its report of an empty replica may be outdated.
      */
     private static boolean explains(Row row, List<String> voters) {
         return Table.named(row).containsAll(voters)

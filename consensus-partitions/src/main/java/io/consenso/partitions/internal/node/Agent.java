@@ -42,9 +42,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Makes the replicas of this node follow its {@link DesiredState}, and keeps its {@link Inventory}. It works on a lane of its own,
- * because starting and deleting block. It visits only replicas that have changed or are unsettled, so idle ones cost nothing.
- * Any thread may call its methods.
+ * Brings the replicas of this node to its {@link DesiredState}, and keeps its {@link Inventory}. It works on a lane of
+ * its own, because starting and deleting block. It visits only replicas that have changed or are unsettled, so idle
+ * ones cost nothing. Any thread may call its methods.
  */
 final class Agent {
     /** Thousands of elections at once would overload a small machine. */

@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What this node should do. The part that must survive a restart is stored first. Only the lane of the agent follows. */
+/**
+ * Holds what the directory has assigned to this node. Any thread may pass in an assignment. It takes effect when the
+ * lane of the agent calls {@link #apply()}, which first stores the part that must survive a restart.
+ */
 final class DesiredState {
     private final LocalStore store;
     private final LocalReplicas replicas;
@@ -32,7 +35,10 @@ final class DesiredState {
     private volatile Optional<String> failure = Optional.empty();
     private volatile Optional<String> missingCopy;
 
-    /** It stays true for this run. Copies that are missed later do not count, because all nodes may get some at once. */
+    /**
+     * Once true, this stays true until the node restarts. Copies that go missing later do not count: all nodes may be
+     * assigned such copies at the same time, and would then become unready together.
+     */
     private volatile boolean hasAllCopies;
 
     // Lane only.

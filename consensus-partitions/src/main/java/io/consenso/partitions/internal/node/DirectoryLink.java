@@ -123,7 +123,10 @@ final class DirectoryLink {
         return isLongSilent;
     }
 
-    /** Returns the nodes outside the list that have greeted since the last reply of the directory. They may hold partitions. */
+    /**
+     * Returns the nodes outside the list that have sent a hello since the last reply of the directory. They may hold
+     * partitions.
+     */
     Set<PeerId> unwanted() {
         return unwanted;
     }
@@ -163,7 +166,8 @@ final class DirectoryLink {
     }
 
     private void updateController() {
-        // Without replies, the other nodes of a replaced directory greet all wanted nodes, and so hear of the restore.
+        // A replaced directory gets no controller. Its other nodes then miss their replies, send a hello to all wanted
+        // nodes, and so hear of the restore.
         Optional<HeldReplica> held = replicas.find(Names.DIRECTORY).filter(any -> !agent.isReplaced());
         Optional<Status> status = held.map(own -> own.replica().status())
                 .filter(now -> now.role() == Role.LEADER && now.fault().isEmpty());

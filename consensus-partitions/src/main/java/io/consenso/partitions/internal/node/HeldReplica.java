@@ -146,7 +146,10 @@ final class HeldReplica {
         return true;
     }
 
-    /** A change of an earlier list passes from the approval to the members, so they are read in this order. */
+    /**
+     * Returns whether the replica neither has nor is adding a member that the duty does not name. A new member appears
+     * first in the approval, and later in the membership. Reading them in the opposite order could miss it in both.
+     */
     private boolean isWithin(Duty duty) {
         Set<PeerId> nodes = new HashSet<>(wanted.approved());
         nodes.addAll(replica().status().membership().members().keySet());

@@ -35,13 +35,13 @@ final class HistoryGuard {
     private final Agent agent;
     private final SortedMap<String, Conflict> conflicts = new TreeMap<>();
 
-    /** The last greeting of each wanted node. */
+    /** The last hello of each wanted node. */
     private final SortedMap<String, Seen> seen = new TreeMap<>();
 
-    /** What others have told about wanted nodes that have not greeted. It also concerns copies that arrive later. */
+    /** What others have told about wanted nodes that have sent no hello. It also concerns copies that arrive later. */
     private final SortedMap<String, Conflict> told = new TreeMap<>();
 
-    /** The nodes that have greeted since the start, or since the last conflict has ended. */
+    /** The nodes that have sent a hello since the start, or since the last conflict has ended. */
     private final Set<String> compared = new HashSet<>();
 
     /** The partitions that wait for the other nodes. */
@@ -212,7 +212,10 @@ final class HistoryGuard {
                 .toList();
     }
 
-    /** Returns the nodes to greet. The voters of a stopped copy are among them, because they may not reach the later history. */
+    /**
+     * Returns the nodes that need a hello. The voters of a stopped copy are among them, because they may not reach the
+     * later history.
+     */
     Set<String> helloTargets(long nowNanos) {
         Set<String> nodes = new TreeSet<>(conflicts.keySet());
         nodes.addAll(inOtherDirectories(nowNanos));

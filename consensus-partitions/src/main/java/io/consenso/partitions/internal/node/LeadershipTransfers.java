@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Gives leadership to the nodes that the directory prefers, a few partitions at a time. Lane of the agent only. */
 final class LeadershipTransfers {
-    /** Each takes a few round trips, so they follow each other only as fast as the nodes answer. */
+    /** The most transfers in progress. Each takes a few round trips, so slow nodes get fewer transfers. */
     private static final int OPEN_MAX = 2;
 
     private final Settings settings;
@@ -68,7 +68,10 @@ final class LeadershipTransfers {
         return true;
     }
 
-    /** A failure may mean overload, so it holds up the next attempt as long as one that hangs. */
+    /**
+     * Begins a transfer if the limit allows it. A failure may mean overload, so a failed transfer counts towards the
+     * limit for as long as a transfer that hangs.
+     */
     private void beginOrWait(Duty duty, Replica replica, long nowNanos) {
         long open = attempts.values().stream()
                 .filter(attempt -> nowNanos - attempt.atNanos() < settings.freshNanos())

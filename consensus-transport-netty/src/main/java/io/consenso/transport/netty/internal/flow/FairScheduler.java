@@ -38,7 +38,7 @@ public final class FairScheduler {
         return new Share();
     }
 
-    /** The turns of one client. */
+    /** The time that one client has used, which decides its place in the queue. */
     final class Share {
         private long usedNanos = headNanos;
 

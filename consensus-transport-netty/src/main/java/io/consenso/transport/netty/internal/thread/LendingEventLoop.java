@@ -31,7 +31,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     /** Shorter pauses are skipped if they are rare. On a busy machine, any task may wait 5 ms for a processor. */
     private static final long SKIPPED_PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
-    /** Each task costs a pass over the sockets, and a thread if one before it blocks. */
+    /** Each task costs a pass over the sockets, and a thread of its own if an earlier task blocks. */
     private static final int WAITING_TASKS_MAX = 4;
 
     private final Executor threads;
