@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.request.Reply;
+import io.consenso.runtime.internal.divergence.SealReader.SealedCall;
 import io.consenso.spi.MalformedFrameException;
 import java.util.HashSet;
 import java.util.HexFormat;

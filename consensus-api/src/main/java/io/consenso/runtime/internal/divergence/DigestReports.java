@@ -14,35 +14,38 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Knows where the digests of each member come from, and so which of them count as a vote. A copy of another replica is no
- * second opinion, and neither is a replay, because all members may have restarted with one wrong build. Loop lane only.
+ * Keeps the last report of each member, and decides whose digests count as votes. A member that has copied its state
+ * from a peer has no vote, because it only repeats that peer. A member that replays its log has none either, because
+ * all members may have restarted with the same wrong build. Loop lane only.
  *
  * <p>One exception remains: a replica counts as a vote for a disputed state if it fetched that state for a repair, and
  * crashed while it restored it.
  */
 final class DigestReports {
-    private final Map<PeerId, Opinion> all = new TreeMap<>();
-    private List<PeerId> standing = List.of();
+    private final Map<PeerId, MemberReport> all = new TreeMap<>();
+
+    /** The peers whose verdicts were open after the last vote. */
+    private List<PeerId> opponents = List.of();
 
     /** The last report of a member, with the storage that has sent it and the version that its build supports. */
-    record Opinion(long storageId, Version build, DigestReport report) {}
+    record MemberReport(long storageId, Version build, DigestReport report) {}
 
-    void put(PeerId member, Opinion opinion) {
-        DigestReport brief = opinion.report().toBuilder()
+    void put(PeerId member, MemberReport last) {
+        DigestReport brief = last.report().toBuilder()
                 .clearResults()
                 .clearState()
                 .clearAsks()
                 .build();
-        all.put(member, new Opinion(opinion.storageId(), opinion.build(), brief));
+        all.put(member, new MemberReport(last.storageId(), last.build(), brief));
     }
 
-    Optional<Opinion> of(PeerId member) {
+    Optional<MemberReport> of(PeerId member) {
         return Optional.ofNullable(all.get(member));
     }
 
     /** Returns the last report of a member, without its digests. It is empty if there is none. */
     DigestReport reportOf(PeerId member) {
-        return of(member).map(Opinion::report).orElse(DigestReport.getDefaultInstance());
+        return of(member).map(MemberReport::report).orElse(DigestReport.getDefaultInstance());
     }
 
     /** Returns the members that have reported. Removing one forgets its report. */
@@ -51,27 +54,31 @@ final class DigestReports {
     }
 
     /**
-     * Returns whether the peer of this verdict may still be right. One that has begun to differ in a replay has the log
-     * against it. One that differed before does not lose by a restart.
+     * Returns whether the peer of this verdict may still be right. A peer that begins to differ during a replay is not
+     * right, because it contradicts the log. A peer that already differed before its restart may still be right.
      */
     boolean isOpen(Divergence verdict) {
         return !verdict.isOutvoted()
-                && (standing.contains(verdict.replica())
+                && (opponents.contains(verdict.replica())
                         || !reportOf(verdict.replica()).getReplays());
     }
 
     /** Keeps these verdicts open, if their peers have reported. */
     void keepOpen(List<Divergence> undecided) {
-        standing = undecided.stream()
+        opponents = undecided.stream()
                 .map(Divergence::replica)
                 .filter(all::containsKey)
                 .toList();
     }
 
-    /** Returns the votes of members that agree on the results. */
+    /**
+     * Returns the votes of members that agree on the results. A copied state counts if the copy is older than the
+     * origin, which is the first entry that is known to differ. Replaying members count if they agree with a member
+     * that saw the entry when it was new, and contradicts its seal.
+     */
     long votesOnResults(Collection<PeerId> agreeing) {
         long origin = all.values().stream()
-                .mapToLong(opinion -> opinion.report().getOrigin())
+                .mapToLong(last -> last.report().getOrigin())
                 .filter(index -> index > 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -83,17 +90,20 @@ final class DigestReports {
                 .count();
     }
 
-    /** Returns the votes of members that agree on the whole state. The start of such a difference is unknown. */
+    /**
+     * Returns the votes of members that agree on the whole state. No copied state counts, because a check does not show
+     * where a difference has begun.
+     */
     long votesOnState(Collection<PeerId> agreeing) {
         return agreeing.stream()
                 .filter(member -> reportOf(member).getCopiedAt() == 0)
                 .count();
     }
 
-    /** Returns whether both have reported, and the first supports a higher version than the second. */
+    /** Returns whether both members have reported, and the first supports a higher version than the second. */
     boolean isNewer(PeerId one, PeerId other) {
-        Opinion first = all.get(one);
-        Opinion second = all.get(other);
+        MemberReport first = all.get(one);
+        MemberReport second = all.get(other);
         return first != null
                 && second != null
                 && first.build().includes(second.build())

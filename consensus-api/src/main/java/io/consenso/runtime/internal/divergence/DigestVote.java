@@ -79,7 +79,10 @@ final class DigestVote {
                         .allMatch(own.at(own.last())::equals);
     }
 
-    /** Returns whether the report of this member bears out the verdict. One that lags or replays shows nothing yet. */
+    /**
+     * Returns whether the digests of this member confirm the verdict. A member that lags or replays may not have
+     * reached the entry yet.
+     */
     boolean isBorneOutBy(PeerId member, Divergence verdict) {
         Digests report = reports.getOrDefault(member, Digests.NONE);
         return verdict.replica().equals(self)
@@ -189,7 +192,8 @@ final class DigestVote {
         } else if (mayName) {
             long first = digests.firstDifference(other).orElseThrow();
             boolean isFirst = first > Math.max(digests.first(), other.first());
-            // A restart repeats the check of the verdict, and the peers have only their last one.
+            // A verdict on the state moves to the newest check, because a restart repeats the check of the verdict,
+            // and the peers keep only the digest of their last check.
             boolean isNews = known == null || (isOfState ? first > known.index() : isFirst && !known.isFirst());
             if (isNews || (known != null && isMajority && !known.isOutvoted())) {
                 verdicts.put(

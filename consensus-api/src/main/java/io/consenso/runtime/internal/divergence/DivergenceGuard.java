@@ -2,23 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.divergence;
 
+import io.consenso.runtime.internal.divergence.DivergenceState.Permission;
+import io.consenso.runtime.internal.divergence.DivergenceState.Reaction;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a replica may do with its state, given how its outcomes compare with the seals and with its peers. {@link
- * Seals} reports a mismatch, which holds the replica at once. A {@link DivergenceHandler} then decides. Any thread.
+ * Answers what a replica may do in its current {@link DivergenceState}. {@link Seals} reports a mismatch, which holds
+ * the replica at once. A {@link DivergenceHandler} then reports the result of the vote.
+ *
+ * <p>Any thread. Each question reads one volatile field, and takes no lock.
  */
 public final class DivergenceGuard {
     private final Tolerance tolerance;
 
-    /** Whether a command was rejected only here or only in a seal. It ends with the mismatch. */
-    private volatile boolean hasOtherRejection;
-
-    private volatile @Nullable Mismatch mismatch;
-    private volatile Ruling ruling = Ruling.NONE;
+    private volatile Answers answers;
+    private Runnable listener = () -> {};
     private volatile boolean isStalled;
 
     /** The entries at which the digest has begun anew since the start. Only a new version adds one. */
@@ -28,54 +32,101 @@ public final class DivergenceGuard {
     enum Tolerance {
         NONE,
 
-        /** Those in the content of replies, which need not follow from the state. */
+        /** Differences in the content of replies, which need not follow from the state. */
         REPLIES,
 
         ALL
     }
 
     /**
-     * What a dispute has decided.
+     * What the {@link DivergenceHandler} has decided.
      *
+     * @param state the result of the vote
+     * @param reaction the reaction of that state, or {@code CONTINUE} if the replica does not halt on divergence
      * @param excused a mismatch that does not hold the replica
-     * @param isHeld whether the replica must not serve
-     * @param isWrong whether a majority has outvoted it, and it is not the old build of an upgrade
-     * @param isNewBuild whether it differs from older builds, so that it may have to go back
-     * @param isDisputed whether it differs from a peer, and no majority has confirmed it
-     * @param problem why it is not ready
+     * @param problem why the replica is not ready
      */
-    record Ruling(
+    record Decision(
+            DivergenceState state,
+            Reaction reaction,
             @Nullable Mismatch excused,
-            boolean isHeld,
-            boolean isWrong,
-            boolean isNewBuild,
-            boolean isDisputed,
             Optional<String> problem) {
-        static final Ruling NONE = new Ruling(null, false, false, false, false, Optional.empty());
+        static final Decision NONE =
+                new Decision(DivergenceState.UNDISPUTED, Reaction.CONTINUE, null, Optional.empty());
+
+        /** Returns whether the two decisions differ at most in the name of the state. */
+        boolean hasEffectOf(Decision other) {
+            return state.permissions().equals(other.state.permissions())
+                    && state.reaction() == other.state.reaction()
+                    && reaction == other.reaction
+                    && Objects.equals(excused, other.excused)
+                    && problem.equals(other.problem);
+        }
+    }
+
+    /** The state and the permissions that result from a mismatch and a decision. */
+    private record Answers(
+            @Nullable Mismatch mismatch, Decision decision, DivergenceState state, Set<Permission> permissions) {
+        // All replicas begin with one of these objects, which therefore stay in the cache of the processor.
+        static final Answers STRICT = of(false, null, Decision.NONE);
+        static final Answers TOLERANT = of(true, null, Decision.NONE);
+
+        static Answers of(boolean isTolerant, @Nullable Mismatch mismatch, Decision decision) {
+            DivergenceState state = decision.state();
+            if (isTolerant) {
+                state = DivergenceState.TOLERANT;
+            } else if (mismatch != null && !mismatch.equals(decision.excused())) {
+                state = DivergenceState.DIFFERS_FROM_SEAL;
+            }
+            Set<Permission> permissions = EnumSet.noneOf(Permission.class);
+            if (isTolerant || decision.reaction() == Reaction.CONTINUE) {
+                permissions.addAll(state.permissions());
+            }
+            if (mismatch != null) {
+                // A new version begins the digest anew. No later seal could then correct the seal that differs.
+                permissions.remove(Permission.RAISE_VERSION);
+            }
+            return new Answers(mismatch, decision, state, permissions);
+        }
+
+        @Nullable
+        Mismatch openMismatch() {
+            return state == DivergenceState.DIFFERS_FROM_SEAL ? mismatch : null;
+        }
     }
 
     DivergenceGuard(Tolerance tolerance) {
         this.tolerance = tolerance;
+        answers = tolerance == Tolerance.NONE ? Answers.STRICT : Answers.TOLERANT;
+    }
+
+    /**
+     * Sets the one listener. It runs after each change that can alter a permission or the {@link #problem}, on
+     * the changing thread, under the lock of this guard and possibly that of the {@link Seals}. It may ask questions,
+     * but must not block or call the seals.
+     */
+    public synchronized void onChange(Runnable listener) {
+        this.listener = listener;
     }
 
     /** Returns whether replies, answers and events may come from the state. */
     public boolean mayServe() {
-        return acceptsDifferences() || (openMismatch() == null && !ruling.isHeld);
+        return answers.permissions().contains(Permission.SERVE);
     }
 
     /** Returns whether a snapshot may replace the last one, from which another build can still reach the right state. */
     public boolean mayTakeSnapshot() {
-        return acceptsDifferences() || (mayServe() && !ruling.isNewBuild);
+        return answers.permissions().contains(Permission.SNAPSHOT);
     }
 
     /** Returns whether a peer may copy the state. */
     public boolean isUndisputed() {
-        return acceptsDifferences() || (mayTakeSnapshot() && !ruling.isDisputed);
+        return answers.permissions().contains(Permission.SHARE);
     }
 
-    /** Returns whether the digest may begin anew. No later seal could correct one that this replica has overruled. */
+    /** Returns whether this replica, as the leader, may raise the version of the group. */
     public boolean mayRaiseVersion() {
-        return isUndisputed() && mismatch == null;
+        return answers.permissions().contains(Permission.RAISE_VERSION);
     }
 
     /** Returns whether the digest at this index contains the entry of the mismatch. */
@@ -84,20 +135,24 @@ public final class DivergenceGuard {
                 && beginnings.stream().noneMatch(begun -> begun > found.index() && begun <= index);
     }
 
-    /** Apply lane. */
+    /** Records that the digest has begun anew at this entry. Apply lane. */
     void digestBegan(long index) {
         beginnings = Stream.concat(beginnings.stream(), Stream.of(index)).toList();
     }
 
+    /** Returns whether this replica, as the leader, may write its outcomes into the log. */
     boolean maySeal() {
-        return acceptsDifferences() || (mayServe() && !ruling.isWrong);
+        return answers.permissions().contains(Permission.SEAL);
     }
 
     /** Returns why the replica is not ready, if that is because it differs. */
     public Optional<String> problem() {
-        return acceptsDifferences()
+        Answers now = answers;
+        return now.state() == DivergenceState.TOLERANT
                 ? Optional.empty()
-                : ruling.problem.or(() -> Optional.ofNullable(openMismatch()).map(Mismatch::text));
+                : now.decision()
+                        .problem()
+                        .or(() -> Optional.ofNullable(now.openMismatch()).map(Mismatch::text));
     }
 
     Tolerance tolerance() {
@@ -106,40 +161,43 @@ public final class DivergenceGuard {
 
     /** Returns whether the replica goes on in spite of the differences that are known now. */
     boolean acceptsDifferences() {
-        return tolerance == Tolerance.ALL || (tolerance == Tolerance.REPLIES && !hasOtherRejection);
-    }
-
-    /** Records a mismatch in which only one side has rejected a command. */
-    void setOtherRejection(Mismatch found) {
-        mismatch = found;
-        hasOtherRejection = true;
+        return answers.state() == DivergenceState.TOLERANT;
     }
 
     @Nullable
     Mismatch mismatch() {
-        return mismatch;
+        return answers.mismatch();
     }
 
-    /** Returns the mismatch, unless it is excused. */
+    /** Returns the mismatch, unless it is excused or tolerated. */
     @Nullable
     Mismatch openMismatch() {
-        Mismatch found = mismatch;
-        return found == null || acceptsDifferences() || found.equals(ruling.excused) ? null : found;
+        return answers.openMismatch();
     }
 
-    void setMismatch(@Nullable Mismatch found) {
-        mismatch = found;
-        if (found == null) {
-            hasOtherRejection = false;
+    Decision decision() {
+        return answers.decision();
+    }
+
+    /** Records a mismatch in which only one side has rejected a command. It suspends {@link Tolerance#REPLIES}. */
+    synchronized void setOtherRejection(Mismatch found) {
+        publish(Answers.of(tolerance == Tolerance.ALL, found, decision()));
+    }
+
+    /** Records a mismatch. Null ends the mismatch, and restores a suspended tolerance. */
+    synchronized void setMismatch(@Nullable Mismatch found) {
+        publish(Answers.of(found == null ? tolerance != Tolerance.NONE : acceptsDifferences(), found, decision()));
+    }
+
+    synchronized void setDecision(Decision decision) {
+        publish(Answers.of(acceptsDifferences(), mismatch(), decision));
+    }
+
+    private void publish(Answers next) {
+        if (!next.equals(answers)) {
+            answers = next;
+            listener.run();
         }
-    }
-
-    Ruling ruling() {
-        return ruling;
-    }
-
-    void setRuling(Ruling decided) {
-        ruling = decided;
     }
 
     /** Returns whether a held replica has stopped before an entry whose replies a caller awaits here. */

@@ -4,6 +4,8 @@ package io.consenso.runtime.internal.divergence;
 
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
+import io.consenso.runtime.internal.divergence.DivergenceGuard.Decision;
+import io.consenso.runtime.internal.divergence.DivergenceState.Reaction;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import java.time.Duration;
 import java.util.List;
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides what follows for this replica if it differs from a seal or from its peers: whether it is ready, serves, or
- * halts. A verdict against it stands until a majority agrees with it again. Loop lane only.
+ * Acts on the result of a vote: it informs the {@link DivergenceGuard}, hands over the leadership, or halts the
+ * replica. While the replica is held or not ready, it repeats the exchange of digests in rounds. Loop lane only.
  */
 final class DivergenceHandler {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.digest.Dispute");
@@ -33,64 +35,69 @@ final class DivergenceHandler {
             + " If this is that build, its state machine is not deterministic, or its snapshot is wrong";
 
     private final ReplicaContext context;
-    private final DivergenceGuard trust;
+    private final DivergenceGuard guard;
     private final DivergenceSearch.Events events;
-    private final Runnable asking;
+    private final Runnable exchange;
 
-    /** The verdict from before the start, while it stands. */
+    /**
+     * The verdict against this replica from before its start, while that verdict stands. It does not halt the replica
+     * at once, because the restart may have corrected the state.
+     */
     private Optional<Divergence> inherited;
 
     private @Nullable Mismatch mismatch;
     private int roundsSinceMismatch;
+
+    /** The consecutive rounds in which the replica was held, and had applied and checked all that it could. */
     private int settledRounds;
+
     private boolean isTimerArmed;
     private boolean isHalting;
 
-    /** @param asking exchanges digests with the peers, and then calls {@link #decide} */
+    /** @param exchange exchanges digests with the peers, and then calls {@link #decide} */
     DivergenceHandler(
             ReplicaContext context,
-            DivergenceGuard trust,
+            DivergenceGuard guard,
             Optional<Divergence> inherited,
             DivergenceSearch.Events events,
-            Runnable asking) {
+            Runnable exchange) {
         this.context = context;
-        this.trust = trust;
+        this.guard = guard;
         this.events = events;
-        this.asking = asking;
+        this.exchange = exchange;
         this.inherited = inherited;
     }
 
     /**
      * Applies the newest findings.
      *
-     * @param verdicts those that are certain
+     * @param verdicts the verdicts that are certain
      * @param confirmedAt the last entry at which a majority has the results of this replica, or 0
      */
-    void decide(VoteResult sides, List<Divergence> verdicts, DigestReports opinions, long confirmedAt) {
-        Optional<Divergence> lost = sides.lost();
+    void decide(VoteResult vote, List<Divergence> verdicts, DigestReports reports, long confirmedAt) {
+        Optional<Divergence> lost = vote.lost();
         inherited = inherited.filter(verdict -> lost.isPresent() && lost.get().isOfState() == verdict.isOfState());
-        Mismatch excused = excuse(sides, confirmedAt);
-        boolean stops = context.options().haltOnDivergence().orElse(events.hasFeatures());
-        boolean isHeld = stops && (lost.isPresent() || (sides.isNewBuild() && sides.isDisputed()));
+        Mismatch excused = excuse(vote, confirmedAt);
+        boolean haltsOnDivergence = context.options().haltOnDivergence().orElse(events.hasFeatures());
+        Reaction reaction = haltsOnDivergence ? vote.state().reaction() : Reaction.CONTINUE;
         Optional<Mismatch> binding =
                 Optional.ofNullable(mismatch).filter(found -> found.isBinding() && excused == null);
         Optional<String> problem =
-                binding.map(found -> found.text() + REPLAY_ADVICE).or(() -> problem(sides, verdicts, opinions));
-        publish(new DivergenceGuard.Ruling(
-                excused, isHeld, lost.isPresent(), sides.isNewBuild(), sides.isDisputed(), problem));
-        Mismatch open = trust.openMismatch();
+                binding.map(found -> found.text() + REPLAY_ADVICE).or(() -> problem(vote, verdicts, reports));
+        publish(new Decision(vote.state(), reaction, excused, problem));
+        Mismatch open = guard.openMismatch();
         boolean isSettled = settledRounds >= (events.isAlone() ? 1 : ROUNDS_MAX);
         if (open != null && open.isBinding() && isSettled) {
             halt(open.text() + REPLAY_ADVICE);
-        } else if (stops && lost.isPresent() && (inherited.isEmpty() || isSettled)) {
+        } else if (reaction == Reaction.HALT && (inherited.isEmpty() || isSettled)) {
             halt(problem.orElseThrow());
-        } else if (open == null && !trust.maySeal()) {
-            // Its clients would get no replies, and only another leader can correct its seals.
-            events.handOver(sides.opponents().stream()
-                    .filter(peer -> !opinions.reportOf(peer).getReplays())
+        } else if (open == null && !guard.maySeal()) {
+            // The clients of this leader would get no replies, and only another leader can correct its seals.
+            events.handOver(vote.opponents().stream()
+                    .filter(peer -> !reports.reportOf(peer).getReplays())
                     .toList());
         }
-        if (open != null || isHeld || (problem.isPresent() && !trust.acceptsDifferences())) {
+        if (open != null || reaction != Reaction.CONTINUE || (problem.isPresent() && !guard.acceptsDifferences())) {
             armTimer();
         } else {
             settledRounds = 0;
@@ -98,52 +105,56 @@ final class DivergenceHandler {
     }
 
     /**
-     * Returns the mismatch if it does not hold this replica. It is excused if a majority agrees with the replica. One that
-     * is not binding also is after a round without a decision; the verdicts then say what follows.
+     * Returns the current mismatch if it is excused, which means that it no longer holds this replica.
+     *
+     * <p>Any mismatch is excused once a majority agrees with this replica, because the seal is then wrong. A mismatch
+     * that is not binding is also excused when the replica is outvoted, or after a whole round without a majority. The
+     * result of the vote then says what the replica may do. An excused mismatch stays excused.
      */
-    private @Nullable Mismatch excuse(VoteResult sides, long confirmedAt) {
-        Mismatch found = trust.mismatch();
+    private @Nullable Mismatch excuse(VoteResult vote, long confirmedAt) {
+        Mismatch found = guard.mismatch();
         if (found != null && !found.equals(mismatch)) {
             roundsSinceMismatch = 0;
         }
         mismatch = found;
         boolean isExcused = found != null
-                && (found.equals(trust.ruling().excused())
-                        || trust.covers(confirmedAt, found)
+                && (found.equals(guard.decision().excused())
+                        || guard.covers(confirmedAt, found)
                         || (!found.isBinding()
-                                && (roundsSinceMismatch > 1 || sides.outvoted().isPresent())));
+                                && (roundsSinceMismatch > 1 || vote.outvoted().isPresent())));
         return isExcused ? found : null;
     }
 
-    private Optional<String> problem(VoteResult sides, List<Divergence> verdicts, DigestReports opinions) {
-        if (sides.isOldBuild() || !(sides.isDisputed() || sides.isNewBuild())) {
+    private Optional<String> problem(VoteResult vote, List<Divergence> verdicts, DigestReports reports) {
+        if (vote.state().isReady()) {
             return Optional.empty();
         }
-        Divergence shown = sides.outvoted()
-                .or(() -> sides.undecided().stream().findFirst())
-                .orElseGet(() -> verdicts.get(0));
-        String difference = Stream.concat(Stream.of(context.self()), opinions.members().stream())
-                .map(member -> opinions.reportOf(member).getDifference())
+        Divergence shown =
+                vote.outvoted().or(() -> vote.undecided().stream().findFirst()).orElseGet(() -> verdicts.get(0));
+        String difference = Stream.concat(Stream.of(context.self()), reports.members().stream())
+                .map(member -> reports.reportOf(member).getDifference())
                 .filter(text -> !text.isEmpty() && !shown.isOfState())
                 .findFirst()
                 .map(text -> ": " + text)
                 .orElse(shown.isOfState() ? NO_ROW : "");
-        String advice = sides.isNewBuild()
-                ? "; this build differs from the older one, so " + GO_BACK
-                : "; " + (sides.outvoted().isPresent() ? GO_BACK_OR_REBUILD : DECIDE);
-        return Optional.of(shown + difference + advice);
+        String advice = switch (vote.state()) {
+            case OUTVOTED -> GO_BACK_OR_REBUILD;
+            case UNDECIDED -> DECIDE;
+            default -> "this build differs from the older one, so " + GO_BACK;
+        };
+        return Optional.of(shown + difference + "; " + advice);
     }
 
-    private void publish(DivergenceGuard.Ruling ruling) {
-        DivergenceGuard.Ruling before = trust.ruling();
-        if (!ruling.equals(before)) {
-            trust.setRuling(ruling);
-            Mismatch excused = ruling.excused();
-            if (excused != null && !excused.equals(before.excused()) && !trust.acceptsDifferences()) {
+    private void publish(Decision decision) {
+        Decision before = guard.decision();
+        guard.setDecision(decision);
+        if (!decision.hasEffectOf(before)) {
+            Mismatch excused = decision.excused();
+            if (excused != null && !excused.equals(before.excused()) && !guard.acceptsDifferences()) {
                 LOG.warn("{}: differs from a seal in the log: {}", context.name(), excused.text());
             }
-            if (!ruling.problem().equals(before.problem())) {
-                ruling.problem().ifPresent(text -> LOG.error("{}: {}", context.name(), text));
+            if (!decision.problem().equals(before.problem())) {
+                decision.problem().ifPresent(text -> LOG.error("{}: {}", context.name(), text));
             }
             events.trustChanged();
         }
@@ -154,8 +165,8 @@ final class DivergenceHandler {
         if (!isHalting) {
             isHalting = true;
             events.after(0, () -> {
-                // The others get no answer from now on.
-                asking.run();
+                // Send a last report, because a halted replica does not answer its peers.
+                exchange.run();
                 events.halt(new IllegalStateException(reason));
             });
         }
@@ -174,8 +185,8 @@ final class DivergenceHandler {
         boolean isChecking = inherited
                 .filter(verdict -> verdict.isOfState() && events.isChecking(verdict.index()))
                 .isPresent();
-        boolean isSettled = trust.isStalled() || (events.hasCaughtUp() && !isChecking);
-        settledRounds = isSettled && !trust.mayServe() ? settledRounds + 1 : 0;
-        asking.run();
+        boolean isSettled = guard.isStalled() || (events.hasCaughtUp() && !isChecking);
+        settledRounds = isSettled && !guard.mayServe() ? settledRounds + 1 : 0;
+        exchange.run();
     }
 }

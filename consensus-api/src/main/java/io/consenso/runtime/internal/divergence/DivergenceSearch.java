@@ -26,10 +26,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Finds out which replica is the odd one after two digests have differed, or after a check of the whole state. The members
- * exchange their recent digests, and each judges for itself. The {@link DivergenceHandler} acts on the verdicts. Loop lane only, unless a method says otherwise.
+ * Finds out which replica is wrong after two digests have differed, or after a check of the whole state. The members
+ * exchange their recent digests, and each member counts the votes for itself. The {@link DivergenceHandler} acts on the
+ * result. Loop lane only, unless a method says otherwise.
  *
- * <p>A mismatch with a seal starts the exchange of recent digests, and so do the samples on the frames of the engine.
+ * <p>A mismatch with a seal starts the exchange, and so does a sample that differs on a frame of the engine.
  */
 public final class DivergenceSearch implements DigestSamples.Listener {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.digest.DivergenceSearch");
@@ -42,16 +43,16 @@ public final class DivergenceSearch implements DigestSamples.Listener {
 
     private final ReplicaContext context;
     private final RunningDigest digest;
-    private final DivergenceGuard trust;
+    private final DivergenceGuard guard;
     private final StoredState stored;
-    private final DigestReports opinions = new DigestReports();
+    private final DigestReports reports = new DigestReports();
     private final StoredVerdicts storedVerdicts;
-    private final DivergenceHandler dispute;
+    private final DivergenceHandler handler;
     private final Sender sender;
     private final Events events;
     private final DigestVote results;
     private final DigestVote states;
-    private final Backoff asking = new Backoff(FIRST_PAUSE, Duration.ofSeconds(8));
+    private final Backoff backoff = new Backoff(FIRST_PAUSE, Duration.ofSeconds(8));
     private Digests ownState = Digests.NONE;
     private boolean isStateCanonical;
     private int retriesLeft;
@@ -90,13 +91,13 @@ public final class DivergenceSearch implements DigestSamples.Listener {
             ReplicaContext context, Outcomes outcomes, StoredState stored, Sender sender, Events events) {
         this.context = context;
         digest = outcomes.digest();
-        trust = outcomes.trust();
+        guard = outcomes.trust();
         this.stored = stored;
         this.sender = sender;
         this.events = events;
-        results = new DigestVote(context.self(), false, opinions::votesOnResults);
-        states = new DigestVote(context.self(), true, opinions::votesOnState);
-        storedVerdicts = new StoredVerdicts(context.self(), stored, opinions);
+        results = new DigestVote(context.self(), false, reports::votesOnResults);
+        states = new DigestVote(context.self(), true, reports::votesOnState);
+        storedVerdicts = new StoredVerdicts(context.self(), stored, reports);
         List<Divergence> inherited = storedVerdicts.load();
         inherited.forEach(this::adopt);
         // Only certain verdicts are stored.
@@ -104,7 +105,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         Optional<Divergence> lost = inherited.stream()
                 .filter(verdict -> verdict.replica().equals(context.self()))
                 .findFirst();
-        dispute = new DivergenceHandler(context, trust, lost, events, this::askNow);
+        handler = new DivergenceHandler(context, guard, lost, events, this::askNow);
     }
 
     private void adopt(Divergence verdict) {
@@ -112,10 +113,10 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         states.adopt(verdict);
     }
 
-    /** Follows a change of the mismatch with the seals, and a start with a stored verdict. */
+    /** Votes again. Call it when the mismatch with the seals has changed, and at a start with a stored verdict. */
     public void reconsider() {
-        if (trust.openMismatch() != null) {
-            asking.reset();
+        if (guard.openMismatch() != null) {
+            backoff.reset();
             search();
         }
         judge(false);
@@ -129,13 +130,13 @@ public final class DivergenceSearch implements DigestSamples.Listener {
 
     /** Forgets a member's reports and verdicts if its storage has changed, because its state is then gone. */
     public void heard(PeerId member, long storageId) {
-        if (opinions.of(member).filter(last -> last.storageId() != storageId).isPresent()) {
+        if (reports.of(member).filter(last -> last.storageId() != storageId).isPresent()) {
             forget(member);
         }
     }
 
     private void forget(PeerId member) {
-        opinions.members().remove(member);
+        reports.members().remove(member);
         results.forget(member);
         states.forget(member);
         judge(false);
@@ -146,7 +147,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         judge(true);
     }
 
-    /** Any thread. */
+    /** Returns the verdicts on all replicas that are known to differ. Any thread. */
     public List<Divergence> known() {
         return known;
     }
@@ -172,7 +173,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
     public void checked(long index, int stateDigest, boolean isCanonical) {
         ownState = new Digests(index, stateDigest);
         isStateCanonical = isCanonical;
-        asking.reset();
+        backoff.reset();
         search();
         judge(false);
     }
@@ -181,9 +182,9 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         if (!withState(events.members().members().keySet()).contains(from)) {
             return;
         }
-        if (opinions.of(from).isPresent()
-                && report.getCopiedAt() > opinions.reportOf(from).getCopiedAt()) {
-            // A snapshot has replaced its state.
+        if (reports.of(from).isPresent()
+                && report.getCopiedAt() > reports.reportOf(from).getCopiedAt()) {
+            // A snapshot has replaced the state of the sender.
             forget(from);
         }
         results.report(from, Digests.decode(report.getResults()));
@@ -191,7 +192,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         DigestReport cleaned = report.toBuilder()
                 .setDifference(ForeignText.line(report.getDifference(), DIFFERENCE_LENGTH_MAX))
                 .build();
-        opinions.put(from, new DigestReports.Opinion(envelope.storageId(), envelope.version(), cleaned));
+        reports.put(from, new DigestReports.MemberReport(envelope.storageId(), envelope.version(), cleaned));
         if (report.hasVerdict()) {
             adopt(StoredVerdicts.decode(from, report.getVerdict(), true));
         }
@@ -205,7 +206,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
     }
 
     private void search() {
-        if (asking.tryNow(context.host().nanoTime())) {
+        if (backoff.tryNow(context.host().nanoTime())) {
             send(withState(events.members().members().keySet()), true);
             retriesLeft = isTimerArmed ? retriesLeft : RETRIES_MAX;
             armTimer();
@@ -228,14 +229,14 @@ public final class DivergenceSearch implements DigestSamples.Listener {
             send(members, true);
             armTimer();
         } else if (known.isEmpty()) {
-            asking.reset();
+            backoff.reset();
             results.forgetReports();
         }
     }
 
     private void send(Set<PeerId> members, boolean asks) {
         int countMax = context.transport().frameBytesMax() / 2 / Integer.BYTES;
-        DigestReport report = ownOpinion()
+        DigestReport report = ownReport()
                 .setResults(digest.recent().encode(countMax))
                 .setState(ownState.encode(1))
                 .setAsks(asks)
@@ -246,24 +247,24 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 .forEach(peer -> sender.send(peer, Envelope.Kind.DIGESTS, frame));
     }
 
-    private DigestReport.Builder ownOpinion() {
-        Mismatch mismatch = trust.mismatch();
-        boolean isBound = mismatch != null && mismatch.isBinding() && trust.openMismatch() != null;
+    private DigestReport.Builder ownReport() {
+        Mismatch mismatch = guard.mismatch();
+        boolean isBound = mismatch != null && mismatch.isBinding() && guard.openMismatch() != null;
         boolean replays = isBound || !events.hasCaughtUp();
-        DigestReport.Builder opinion = DigestReport.newBuilder()
+        DigestReport.Builder report = DigestReport.newBuilder()
                 .setReplays(replays)
                 .setOverrulesSeal(mismatch != null && !replays)
                 .setDifference(mismatch == null ? "" : mismatch.text())
                 .setCopiedAt(stored.copiedAt());
         LongStream origins = results.verdicts().stream()
-                .filter(verdict -> verdict.isFirst() && opinions.isOpen(verdict))
+                .filter(verdict -> verdict.isFirst() && reports.isOpen(verdict))
                 .mapToLong(Divergence::index);
-        if (mismatch != null && mismatch.isFirst() && trust.openMismatch() != null) {
+        if (mismatch != null && mismatch.isFirst() && guard.openMismatch() != null) {
             origins = LongStream.concat(origins, LongStream.of(mismatch.index()));
         }
-        stored.verdict().ifPresent(opinion::setVerdict);
-        return opinion.setOrigin(
-                opinion.hasVerdict() || opinion.getReplays() ? 0 : origins.min().orElse(0));
+        stored.verdict().ifPresent(report::setVerdict);
+        return report.setOrigin(
+                report.hasVerdict() || report.getReplays() ? 0 : origins.min().orElse(0));
     }
 
     private Set<PeerId> withState(Set<PeerId> peers) {
@@ -280,13 +281,13 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         if (states.isUnanimous(voters) && ownState.last() >= stored.copiedAt()) {
             stored.setCopiedAt(0);
         }
-        opinions.put(
+        reports.put(
                 context.self(),
-                new DigestReports.Opinion(
-                        stored.storageId(), context.version(), ownOpinion().build()));
+                new DigestReports.MemberReport(
+                        stored.storageId(), context.version(), ownReport().build()));
         // During a replay, the members may be those from before a dispute.
         if (events.hasCaughtUp()) {
-            opinions.members().retainAll(members);
+            reports.members().retainAll(members);
             results.retain(members);
             states.retain(members);
         }
@@ -297,15 +298,15 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 .toList();
         known.stream().filter(divergence -> !before.contains(divergence)).forEach(this::announce);
         // The order of a snapshot's bytes may differ between equal states.
-        boolean trustsStates =
+        boolean areStatesComparable =
                 isStateCanonical || context.options().haltOnDivergence().orElse(false);
         List<Divergence> certain = known.stream()
-                .filter(verdict -> trustsStates || !verdict.isOfState())
+                .filter(verdict -> areStatesComparable || !verdict.isOfState())
                 .toList();
-        VoteResult sides = VoteResult.of(context.self(), certain, opinions, this::bearsOut);
-        opinions.keepOpen(sides.undecided());
-        storedVerdicts.store(sides.lost(), certain);
-        dispute.decide(sides, certain, opinions, results.confirmedAt());
+        VoteResult vote = VoteResult.of(context.self(), certain, reports, this::bearsOut);
+        reports.keepOpen(vote.undecided());
+        storedVerdicts.store(vote.lost(), certain);
+        handler.decide(vote, certain, reports, results.confirmedAt());
     }
 
     private boolean bearsOut(PeerId peer, Divergence verdict) {

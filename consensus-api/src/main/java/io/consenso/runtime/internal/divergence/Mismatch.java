@@ -7,8 +7,9 @@ package io.consenso.runtime.internal.divergence;
  *
  * @param index an entry at which the digests differ
  * @param isFirst whether a call in that entry differs, so that the difference has begun there
- * @param isBinding whether the seal is right unless a replica that has seen the entry when it was new disagrees. That is
- *     so if this one {@linkplain Replay replays} the entry, and no newer build has written the seal
+ * @param isBinding whether the seal is presumed to be right. That is so if this replica {@linkplain Replay replays} the
+ *     entry, and no newer build has written the seal. Only a majority excuses a binding mismatch, and that majority
+ *     needs a member that saw the entry when it was new
  * @param text names the entry, the command and both outcomes, as far as they are known
  */
 public record Mismatch(long index, boolean isFirst, boolean isBinding, String text) {}

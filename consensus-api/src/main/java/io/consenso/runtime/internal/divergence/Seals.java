@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.divergence;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.runtime.internal.divergence.SealReader.SealedCall;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayDeque;
@@ -13,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the outcomes of this replica until the log confirms them. A leader writes the outcomes that it has computed into
- * later entries, as a <em>seal</em>. Each replica that applies a seal compares it with its own, also after a restart.
+ * Keeps the outcomes of this replica until the log confirms them. A leader writes the outcomes that it has computed
+ * into later entries, as a <em>seal</em>. Each replica that applies a seal compares it with its own outcomes, also
+ * after a restart. Thread-safe.
  *
- * <p>A seal has the running digest, so it covers all earlier entries. The last seal therefore decides: one that matches
- * ends a mismatch with an earlier one, which a leader with a wrong state has written. Thread-safe.
+ * <p>A seal has the running digest, so it covers all earlier entries. The last seal therefore decides. If it matches,
+ * it ends a mismatch with an earlier seal, which a leader with a wrong state has written.
  */
 public final class Seals {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.digest.Seals");
@@ -27,7 +29,7 @@ public final class Seals {
     private static final long UNSEALED_BYTES_MAX = 2 << 20;
 
     private final ReplicaContext context;
-    private final DivergenceGuard trust;
+    private final DivergenceGuard guard;
     private final Replay replay;
     private final Runnable mismatchChanged;
     private final SealWriter writer = new SealWriter();
@@ -37,7 +39,7 @@ public final class Seals {
     /** The digest before the unsealed outcomes. It holds from its index on. */
     private EntryOutcome base = EntryOutcome.withoutCalls(Long.MAX_VALUE, 0, 0);
 
-    /** The last mismatch that no seal has shown. Apply lane only. */
+    /** The last mismatch that came from {@link #suspect}, and not from a seal. Apply lane only. */
     private @Nullable Mismatch suspicion;
 
     /** The last entry up to which a seal or a snapshot confirms the outcomes. */
@@ -58,9 +60,9 @@ public final class Seals {
     private long warnedTo;
 
     /** @param mismatchChanged called on the apply lane, without a lock */
-    Seals(ReplicaContext context, DivergenceGuard trust, Replay replay, Runnable mismatchChanged) {
+    Seals(ReplicaContext context, DivergenceGuard guard, Replay replay, Runnable mismatchChanged) {
         this.context = context;
-        this.trust = trust;
+        this.guard = guard;
         this.replay = replay;
         this.mismatchChanged = mismatchChanged;
     }
@@ -85,7 +87,7 @@ public final class Seals {
 
     /** Records that the digest has begun anew in an entry. That entry needs no seal, unless it has an outcome. */
     synchronized void begin(long index, long timeMillis, int digest, @Nullable EntryOutcome outcome) {
-        trust.digestBegan(index);
+        guard.digestBegan(index);
         begunAt = index;
         EntryOutcome begun = EntryOutcome.withoutCalls(index, timeMillis, digest);
         if (outcome != null) {
@@ -103,7 +105,7 @@ public final class Seals {
         unsealed.clear();
         unsealedBytes = 0;
         base = EntryOutcome.withoutCalls(index, 0, digest);
-        trust.setMismatch(null);
+        guard.setMismatch(null);
         confirmedTo = index;
         isBaseRestored = true;
     }
@@ -125,25 +127,28 @@ public final class Seals {
 
     private void confirmUnlessMismatched(long index) {
         isBaseRestored = false;
-        if (trust.mismatch() == null || trust.acceptsDifferences()) {
+        if (guard.mismatch() == null || guard.acceptsDifferences()) {
             confirmedTo = Math.max(confirmedTo, index);
         }
     }
 
-    /** Begins a mismatch without a seal, which a crash may have prevented. A seal that follows decides. Apply lane. */
+    /**
+     * Begins a mismatch for an entry that fails in a replay. It does not wait for the seal of the entry, because a
+     * crash may have prevented that seal. If a seal arrives, it replaces or ends the mismatch. Apply lane.
+     */
     void suspect(Mismatch found) {
-        if (trust.mismatch() == null) {
+        if (guard.mismatch() == null) {
             suspicion = found;
-            trust.setMismatch(found);
+            guard.setMismatch(found);
             mismatchChanged.run();
         }
     }
 
     /** Compares a seal with the own outcomes. Repeating it changes nothing. Apply lane. */
     void check(Bytes seal) throws MalformedFrameException {
-        Mismatch before = trust.mismatch();
+        Mismatch before = guard.mismatch();
         compare(new SealReader(seal));
-        if (!Objects.equals(before, trust.mismatch())) {
+        if (!Objects.equals(before, guard.mismatch())) {
             mismatchChanged.run();
         }
     }
@@ -157,20 +162,20 @@ public final class Seals {
             while (!unsealed.isEmpty() && unsealed.element().index() <= index) {
                 dropFirst();
             }
-            Mismatch known = trust.mismatch();
+            Mismatch known = guard.mismatch();
             if (index < base.index()) {
                 continue;
             }
             if (digest != base.digest() && endsTolerance(sealed)) {
-                trust.setOtherRejection(describe(index, digest, sealed.calls(), build));
+                guard.setOtherRejection(describe(index, digest, sealed.calls(), build));
             } else if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
                 Mismatch found = describe(index, digest, sealed.calls(), build);
-                trust.setMismatch(found);
-                if (trust.acceptsDifferences()) {
+                guard.setMismatch(found);
+                if (guard.acceptsDifferences()) {
                     LOG.error("{}: {}; it goes on, because haltOnDivergence is not true", context.name(), found.text());
                 }
             } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
-                trust.setMismatch(null);
+                guard.setMismatch(null);
             }
             confirmUnlessMismatched(index);
         }
@@ -181,15 +186,15 @@ public final class Seals {
 
     /** Returns whether other replies were accepted so far, but only one side has rejected a command of this entry. */
     private boolean endsTolerance(SealReader.SealedEntry sealed) throws MalformedFrameException {
-        return trust.tolerance() == DivergenceGuard.Tolerance.REPLIES
-                && trust.acceptsDifferences()
+        return guard.tolerance() == DivergenceGuard.Tolerance.REPLIES
+                && guard.acceptsDifferences()
                 && sealed.index() == base.index()
                 && hasOtherRejection(base, sealed.calls());
     }
 
     /** Returns whether a seal with another digest, which is not applied yet, would hold this replica. */
     synchronized boolean wouldHold(long index, Bytes sealedCalls) {
-        if (!trust.acceptsDifferences()) {
+        if (!guard.acceptsDifferences()) {
             return true;
         }
         try {
@@ -211,7 +216,7 @@ public final class Seals {
      */
     private boolean hasOtherRejection(EntryOutcome own, Bytes sealedCalls) throws MalformedFrameException {
         SealReader reader = new SealReader(sealedCalls);
-        boolean isExplained = trust.mismatch() != null;
+        boolean isExplained = guard.mismatch() != null;
         int i = 0;
         for (; i < own.callCount() && reader.hasMore(); i++) {
             SealedCall call = SealedCall.read(reader);
@@ -224,7 +229,10 @@ public final class Seals {
         return !isExplained && own.hasRejectionFrom(i);
     }
 
-    /** The first mismatch describes a difference best, so only a stronger one replaces it. */
+    /**
+     * Returns whether a seal that differs replaces the known mismatch. The first mismatch describes a difference best.
+     * It stays, unless it was only a suspicion, or the new mismatch is the first that is binding.
+     */
     private boolean isReplacedBy(Mismatch known, long index, long build) {
         return known.equals(suspicion) || (!known.isBinding() && isBinding(index, build));
     }
@@ -234,7 +242,7 @@ public final class Seals {
     }
 
     private boolean isEndedBy(Mismatch known, long matchingIndex) {
-        return trust.covers(matchingIndex, known) || (matchingIndex >= known.index() && trust.openMismatch() == null);
+        return guard.covers(matchingIndex, known) || (matchingIndex >= known.index() && guard.openMismatch() == null);
     }
 
     private Mismatch describe(long index, int digest, Bytes calls, long build) throws MalformedFrameException {
@@ -261,9 +269,9 @@ public final class Seals {
         return inheritedTo;
     }
 
-    /** Returns whether this leader may seal. It must first have compared itself with the seals of earlier ones. Loop lane. */
+    /** Returns whether this leader may seal. It must first have applied the seals of earlier leaders. Loop lane. */
     public boolean maySeal(long appliedIndex) {
-        return appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) && trust.maySeal();
+        return appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) && guard.maySeal();
     }
 
     /** Returns a seal with the outcomes that this leader has not taken yet, or nothing. Loop lane. */
@@ -272,7 +280,8 @@ public final class Seals {
             return Bytes.EMPTY;
         }
         if (unsealed.element().index() < begunAt) {
-            // Their seal may be lost, and no later digest covers these outcomes.
+            // Seal the outcomes from before the new digest again: their seal may be lost, and no later seal covers
+            // them.
             takenTo = 0;
         }
         if (takenTo < inheritedTo) {
@@ -290,7 +299,7 @@ public final class Seals {
         return writer.end();
     }
 
-    /** The seals of earlier leaders are applied, so none covers the old outcomes that are left. */
+    /** Warns of replayed outcomes that no seal covers. All seals of earlier leaders are applied by now. */
     private void warnIfReplayed() {
         long first = unsealed.element().index();
         long last = 0;
@@ -320,7 +329,7 @@ public final class Seals {
     public synchronized Bytes takeRest(long appliedIndex, boolean sealsSnapshot) {
         takenTo = 0;
         Bytes seal = take(appliedIndex);
-        Mismatch overruled = trust.mismatch();
+        Mismatch overruled = guard.mismatch();
         boolean owesDigest = overruled != null || (sealsSnapshot && isBaseRestored);
         if (seal.isEmpty() && owesDigest && maySeal(appliedIndex)) {
             writer.begin(context.version().application());

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Keeps the verdicts that concern a replica in its hard state, so that a restart ends no dispute. Loop lane only. */
-record StoredVerdicts(PeerId self, StoredState stored, DigestReports opinions) {
-    /** Returns the stored verdicts, and adds the last reports of the peers in them to the opinions. */
+record StoredVerdicts(PeerId self, StoredState stored, DigestReports reports) {
+    /** Returns the stored verdicts, and restores the last reports of the peers that they name. */
     List<Divergence> load() {
         List<Divergence> all = new ArrayList<>();
         stored.verdict().ifPresent(lost -> all.add(decode(self, lost, true)));
@@ -22,15 +22,15 @@ record StoredVerdicts(PeerId self, StoredState stored, DigestReports opinions) {
             PeerId peer = PeerId.of(opponent.getPeer());
             all.add(decode(peer, opponent.getVerdict(), opponent.getOutvoted()));
             if (opponent.hasReport()) {
-                opinions.put(
+                reports.put(
                         peer,
-                        new DigestReports.Opinion(
+                        new DigestReports.MemberReport(
                                 opponent.getStorageId(),
                                 EntryCodec.fromProto(opponent.getBuild()),
                                 opponent.getReport()));
             }
         }
-        opinions.keepOpen(all);
+        reports.keepOpen(all);
         return all;
     }
 
@@ -40,7 +40,7 @@ record StoredVerdicts(PeerId self, StoredState stored, DigestReports opinions) {
         stored.setOpponents(verdicts.stream()
                 .filter(verdict -> !verdict.replica().equals(self))
                 .filter(verdict ->
-                        opinions.isOpen(verdict) || (verdict.isOutvoted() && opinions.isNewer(self, verdict.replica())))
+                        reports.isOpen(verdict) || (verdict.isOutvoted() && reports.isNewer(self, verdict.replica())))
                 .map(this::encodeOpponent)
                 .toList());
     }
@@ -50,7 +50,7 @@ record StoredVerdicts(PeerId self, StoredState stored, DigestReports opinions) {
                 .setPeer(verdict.replica().value())
                 .setVerdict(encode(verdict))
                 .setOutvoted(verdict.isOutvoted());
-        opinions.of(verdict.replica())
+        reports.of(verdict.replica())
                 .ifPresent(last -> opponent.setReport(last.report())
                         .setStorageId(last.storageId())
                         .setBuild(EntryCodec.toProto(last.build())));
