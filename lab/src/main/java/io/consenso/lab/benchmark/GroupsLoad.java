@@ -4,6 +4,7 @@ package io.consenso.lab.benchmark;
 
 import io.consenso.lab.benchmark.GroupsSystem.Group;
 import io.consenso.lab.measure.Allocation;
+import io.consenso.lab.measure.CompilerCurve;
 import io.consenso.lab.measure.CpuTime;
 import io.consenso.lab.measure.MachineCounters;
 import io.consenso.lab.measure.RateCurve;
@@ -17,8 +18,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Keeps writes in flight in many groups, and measures what one write costs all three nodes together. */
-final class GroupsLoad {
+final class GroupsLoad implements AutoCloseable {
     static final int COMMAND_BYTES = 128;
+    static final String CPU = "cpu us per write";
+
+    private static final String TO_FULL_SPEED = "s to 80 %";
+    private static final int SETTLED_SECONDS = 10;
+    private static final int RESETTLED_SECONDS = 3;
+    private static final int RESETTLE_SECONDS_MAX = 20;
 
     private final GroupsSystem system;
     private final List<Group> groups;
@@ -40,23 +47,67 @@ final class GroupsLoad {
         }
     }
 
-    private GroupsLoad(GroupsSystem system, List<Group> groups, RealLoad load) {
+    /** Starts the load. The writes are divided among the groups, and each group gets at least one. */
+    private GroupsLoad(GroupsSystem system, List<Group> groups, int inFlight) {
         this.system = system;
         this.groups = groups;
-        this.load = load;
+        byte[] command = new byte[COMMAND_BYTES];
+        load = RealLoad.counted(
+                Math.max(inFlight, groups.size()),
+                writer -> groups.get(writer % groups.size()).write(command));
     }
 
-    /** Measures after a warm-up. The writes are divided among the groups, and each group gets at least one. */
+    /** Measures after a warm-up of a fixed length. */
     static Result run(GroupsSystem system, List<Group> groups, int inFlight, int warmUpSeconds, int seconds)
             throws IOException, InterruptedException {
-        byte[] command = new byte[COMMAND_BYTES];
-        try (RealLoad load = RealLoad.counted(
-                Math.max(inFlight, groups.size()),
-                writer -> groups.get(writer % groups.size()).write(command))) {
-            GroupsLoad run = new GroupsLoad(system, groups, load);
+        try (GroupsLoad run = new GroupsLoad(system, groups, inFlight)) {
             run.watch(warmUpSeconds);
+            Map<String, Double> figures = run.measure(seconds);
+            figures.put(TO_FULL_SPEED, (double) run.curve.secondsToMostOfFullSpeed());
+            return new Result(figures, run.curve);
+        }
+    }
+
+    /** Writes until the compiler has settled, and returns the figures of this warm-up. */
+    static Result warmUp(GroupsSystem system, List<Group> groups, int inFlight, int secondsMax)
+            throws IOException, InterruptedException {
+        CpuTime cpu = CpuTime.ofThisProcess();
+        try (GroupsLoad run = new GroupsLoad(system, groups, inFlight)) {
+            boolean isSettled = run.awaitCompiler(SETTLED_SECONDS, secondsMax);
+            Map<String, Double> figures = new LinkedHashMap<>();
+            figures.put("s until compiler settled", isSettled ? run.curve.seconds() - SETTLED_SECONDS : Double.NaN);
+            figures.put("compiler cpu s in warm-up", cpu.used().compilerNanos() / 1e9);
+            figures.put(TO_FULL_SPEED, (double) run.curve.secondsToMostOfFullSpeed());
+            return new Result(figures, run.curve);
+        }
+    }
+
+    /** Measures a warm system after a pause. It warms up briefly, because sleeping and waking invalidate compiled code. */
+    static Result resume(GroupsSystem system, List<Group> groups, int inFlight, int warmUpSecondsMax, int seconds)
+            throws IOException, InterruptedException {
+        try (GroupsLoad run = new GroupsLoad(system, groups, inFlight)) {
+            run.awaitCompiler(RESETTLED_SECONDS, Math.min(warmUpSecondsMax, RESETTLE_SECONDS_MAX));
             return new Result(run.measure(seconds), run.curve);
         }
+    }
+
+    /** Returns false if the compiler was still busy at the end. */
+    private boolean awaitCompiler(int quietSeconds, int secondsMax) throws IOException, InterruptedException {
+        CpuTime cpu = CpuTime.ofThisProcess();
+        CompilerCurve compiler = new CompilerCurve();
+        while (curve.seconds() < secondsMax) {
+            watch(1);
+            compiler.add(cpu.used().compilerNanos());
+            if (cpu.knowsCompiler() && compiler.isQuietFor(quietSeconds)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void close() {
+        load.close();
     }
 
     private void watch(int seconds) throws InterruptedException {
@@ -85,14 +136,13 @@ final class GroupsLoad {
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put(Report.RATE, writes * 1e9 / (System.nanoTime() - start));
         system.framesSent().ifPresent(frames -> figures.put("frames per write", (frames - framesBefore) / writes));
-        figures.put("KiB per write", allocation.bytes() / 1024.0 / writes);
+        figures.put("heap bytes per write", allocation.bytes() / writes);
         MachineCounters.writtenBytes(ProcessHandle.current())
                 .ifPresent(bytes -> figures.put("disk bytes per write", (bytes - diskBefore) / writes));
         CpuTime.Used used = cpu.used();
-        figures.put("cpu us per write", used.workNanos() / 1e3 / writes);
+        figures.put(CPU, used.workNanos() / 1e3 / writes);
         figures.put("of that collector", used.collectorNanos() / 1e3 / writes);
         figures.put("compiler besides", used.compilerNanos() / 1e3 / writes);
-        figures.put("s to 80 %", (double) curve.secondsToMostOfFullSpeed());
         figures.put("failed", (double) (load.failed() - failedBefore));
         figures.put("groups that elected", (double) IntStream.range(0, groups.size())
                 .filter(i -> groups.get(i).epoch() != epochs.get(i))

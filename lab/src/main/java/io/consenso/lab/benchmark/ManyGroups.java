@@ -5,12 +5,15 @@ package io.consenso.lab.benchmark;
 import static io.consenso.lab.Printout.print;
 
 import io.consenso.examples.Protocol;
+import io.consenso.lab.bare.BareGroups;
+import io.consenso.lab.benchmark.GroupsRun.Size;
 import io.consenso.lab.benchmark.GroupsSystem.Group;
 import io.consenso.lab.measure.CpuTime;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +38,9 @@ public final class ManyGroups implements Callable<Integer> {
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos.")
     private Protocol engine;
 
+    @Option(names = "--bare", description = "Measures the bare driver instead of the runtime.")
+    private boolean isBare;
+
     @Option(names = "--groups", defaultValue = "1000", description = "How many groups write; 1000 by default.")
     private int groups;
 
@@ -50,7 +56,10 @@ public final class ManyGroups implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "10", description = "How long each measurement takes.")
     private int seconds;
 
-    @Option(names = "--warm-up", description = "Seconds of load before each measurement; --seconds by default.")
+    @Option(
+            names = "--warm-up",
+            description = "Seconds of load before each measurement; --seconds by default. "
+                    + "With --systems, it ends earlier if the compiler has settled.")
     private Integer warmUp;
 
     @Option(names = "--active", description = "Measures only the groups that write: no single group, no idle ones.")
@@ -59,9 +68,15 @@ public final class ManyGroups implements Callable<Integer> {
     @Option(
             names = "--systems",
             split = ",",
-            description = "Compares the groups that write in these systems, each in a new JVM: consenso-raft, "
-                    + "consenso-paxos, sofa-jraft. consenso-raft@0.2 is that release.")
+            description = "Compares the groups that write in these systems, each in its own JVM: consenso-raft, "
+                    + "consenso-paxos, bare-raft, bare-paxos, sofa-jraft. consenso-raft@0.2 is that release.")
     private List<String> systems;
+
+    @Option(
+            names = "--loads",
+            split = ",",
+            description = "Several loads for --systems, as groups and writes in each: 64x1,64x16,1000x1.")
+    private List<String> loads;
 
     @Option(names = "--rounds", defaultValue = "3", description = "How often --systems are measured; 3 by default.")
     private int rounds;
@@ -93,10 +108,14 @@ public final class ManyGroups implements Callable<Integer> {
                     spec.commandLine(), "the numbers of groups, writes, seconds and rounds must be positive");
         }
         inFlight = (int) writes;
-        if (systems != null) {
-            return comparison().run(rounds) ? 0 : 1;
+        if (systems == null ? loads != null : isBare) {
+            throw new ParameterException(
+                    spec.commandLine(), "--loads works only with --systems, and --bare only without");
         }
-        try (GroupsSystem system = new ConsensoGroups(engine)) {
+        if (systems != null) {
+            return comparison().run() ? 0 : 1;
+        }
+        try (GroupsSystem system = isBare ? new BareGroups(engine) : new ConsensoGroups(engine)) {
             if (isActiveOnly) {
                 load(system, system.start(groups));
             } else {
@@ -114,10 +133,29 @@ public final class ManyGroups implements Callable<Integer> {
             return new GroupsComparison(
                     systems.stream().distinct().toList(),
                     builds,
-                    new GroupsComparison.Settings(groups, Math.max(inFlight, groups), warmUp, seconds));
+                    new GroupsRun.Settings(rounds, warmUp, seconds, sizes()));
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
+    }
+
+    private List<Size> sizes() {
+        return loads == null
+                ? List.of(new Size(groups, Math.max(inFlight, groups)))
+                : loads.stream()
+                        .map(ManyGroups::size)
+                        .distinct()
+                        .sorted(Comparator.comparingInt(Size::groups))
+                        .toList();
+    }
+
+    private static Size size(String load) {
+        if (!load.matches("[1-9][0-9]{0,4}x[1-9][0-9]{0,3}")) {
+            throw new IllegalArgumentException("'" + load + "' in --loads must be between 1x1 and 99999x9999");
+        }
+        String[] parts = load.split("x", -1);
+        int count = Integer.parseInt(parts[0]);
+        return new Size(count, count * Integer.parseInt(parts[1]));
     }
 
     private void measureAll(GroupsSystem system) throws IOException, InterruptedException {

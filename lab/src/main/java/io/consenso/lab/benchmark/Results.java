@@ -61,7 +61,12 @@ final class Results {
 
     /** Like {@link #ratioToBestPeer}, but divides by the value of the same system in another build. */
     double ratioToBuild(String system, String build, Workload load, String metric) {
-        return ratioToBest(system, Systems.inBuild(system, build)::equals, load, metric, true);
+        return ratioTo(system, Systems.inBuild(system, build), load, metric);
+    }
+
+    /** Like {@link #ratioToBestPeer}, but divides by the value of one other system. */
+    double ratioTo(String system, String other, Workload load, String metric) {
+        return ratioToBest(system, other::equals, load, metric, true);
     }
 
     private double ratioToBest(String system, Predicate<String> isOther, Workload load, String metric, boolean most) {

@@ -3,6 +3,7 @@
 package io.consenso.lab.benchmark;
 
 import io.consenso.examples.Protocol;
+import io.consenso.lab.bare.BareGroups;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -14,7 +15,9 @@ import java.util.Optional;
 final class Systems {
     private static final String PEERS = "io.consenso.peers.";
     private static final String CONSENSO = "consenso-";
-    private static final List<String> WITH_GROUPS = List.of("consenso-raft", "consenso-paxos", "sofa-jraft");
+    private static final String BARE = "bare-";
+    private static final List<String> WITH_GROUPS =
+            List.of("consenso-raft", "consenso-paxos", "bare-raft", "bare-paxos", "sofa-jraft");
     private static final Map<String, String> CLASSES = new LinkedHashMap<>();
 
     static {
@@ -50,7 +53,16 @@ final class Systems {
 
     /** Returns whether this is another library, whose classes are in {@code lab/peers}. */
     static boolean isPeer(String name) {
-        return className(name).startsWith(PEERS);
+        return !isBare(name) && className(name).startsWith(PEERS);
+    }
+
+    /** Returns whether this is the bare driver, which only {@link #createGroups} knows. */
+    static boolean isBare(String name) {
+        return name.startsWith(BARE) && WITH_GROUPS.contains(name);
+    }
+
+    static String bare(Protocol protocol) {
+        return BARE + protocol.word();
     }
 
     /** Returns whether reads can be compared. Apache Ratis asks no follower if nothing was written since the last read. */
@@ -81,9 +93,9 @@ final class Systems {
         return withoutBuild(name) + "@" + build;
     }
 
-    /** Returns the engine of a system of Consenso. */
+    /** Returns the engine of a system of Consenso or of the bare driver. */
     static Protocol protocolOf(String name) {
-        return name.startsWith("consenso-paxos") ? Protocol.PAXOS : Protocol.RAFT;
+        return withoutBuild(name).contains("-paxos") ? Protocol.PAXOS : Protocol.RAFT;
     }
 
     /** Throws {@link IllegalArgumentException} unless {@link #createGroups} knows the name. */
@@ -95,6 +107,9 @@ final class Systems {
     }
 
     static GroupsSystem createGroups(String name) throws IOException, ReflectiveOperationException {
+        if (isBare(name)) {
+            return new BareGroups(protocolOf(name));
+        }
         return isPeer(name)
                 ? Class.forName(PEERS + "SofaJRaftGroups")
                         .asSubclass(GroupsSystem.class)

@@ -52,9 +52,10 @@
  * collector, but not the JIT compiler. The garbage is that of the threads that are alive at the end. The "seconds to 80
  * %" count from the first write, and compare with the throughput of the last five seconds.
  *
- * <p>With {@code --systems}, SOFAJRaft shares its server and its timers between groups. It has an election timeout of 5
- * s, and queues of 1,024 requests. Each of its replicas has its own RocksDB and about ten threads, so give it at most a
- * few hundred groups.
+ * <p>With {@code --systems}, each system keeps one JVM for all loads and rounds; {@code lab/README.md} describes the
+ * method. SOFAJRaft shares its server and its timers between groups. It has an election timeout of 5 s, and queues of
+ * 1,024 requests. Each of its replicas has its own RocksDB and about ten threads, and sends heartbeats while other
+ * systems are measured, so give it at most a few hundred groups.
  *
  * <p>For example: {@code lab/bench groups --systems=consenso-raft,sofa-jraft --groups=100 --each=10 --warm-up=30}.
  *

@@ -56,6 +56,11 @@ public final class CpuTime {
         return new CpuTime(List.of(ProcessHandle.current()));
     }
 
+    /** Returns whether the operating system tells the share of the compiler. */
+    public boolean knowsCompiler() {
+        return !threadsBefore.isEmpty();
+    }
+
     public Used used() throws IOException {
         long total = total() - totalBefore;
         Map<Path, ThreadTime> threads = threads();

@@ -27,17 +27,23 @@ public final class LocalNodes implements AutoCloseable {
     private final List<NettyTransport> transports = new ArrayList<>();
 
     public LocalNodes(int count) throws IOException {
+        Map<PeerId, InetSocketAddress> addresses = freeAddresses(count);
+        for (PeerId id : addresses.keySet()) {
+            NettyTransport transport = NettyTransport.bind(id, addresses);
+            transports.add(transport);
+            nodes.add(Node.start(transport, RocksStorage.at(directory.resolve(id.value()))));
+        }
+    }
+
+    /** Returns names and free loopback addresses for this number of nodes. */
+    public static Map<PeerId, InetSocketAddress> freeAddresses(int count) throws IOException {
         Map<PeerId, InetSocketAddress> addresses = new LinkedHashMap<>();
         for (int port : LocalCluster.freePorts(count)) {
             addresses.put(
                     PeerId.of("n" + (addresses.size() + 1)),
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         }
-        for (PeerId id : addresses.keySet()) {
-            NettyTransport transport = NettyTransport.bind(id, addresses);
-            transports.add(transport);
-            nodes.add(Node.start(transport, RocksStorage.at(directory.resolve(id.value()))));
-        }
+        return addresses;
     }
 
     public List<Node> all() {

@@ -9,6 +9,17 @@ import org.junit.jupiter.api.Test;
 
 class MeasuringTest {
     @Test
+    void oneQuietSecondDoesNotSettleTheCompiler() {
+        CompilerCurve curve = new CompilerCurve();
+        for (long millis : new long[] {0, 400, 400, 800, 810, 900}) {
+            curve.add(millis * 1_000_000);
+            assertThat(curve.isQuietFor(3)).isFalse();
+        }
+        curve.add(910_000_000);
+        assertThat(curve.isQuietFor(3)).isTrue();
+    }
+
+    @Test
     void oneFastSecondIsNotTheEndOfTheWarmUp() {
         RateCurve curve = new RateCurve();
         DoubleStream.of(10, 90, 20, 70, 85, 95, 100, 100, 100, 100, 100).forEach(curve::add);
