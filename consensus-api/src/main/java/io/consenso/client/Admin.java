@@ -41,10 +41,11 @@ public final class Admin implements GroupAdmin {
     private static final int CHUNK_BYTES_MIN = 16 << 10;
     private static final int CHUNK_BYTES_FIRST = 128 << 10;
     private static final int CHUNK_BYTES_MAX = 1 << 20;
-    private static final Detour ANY_PROCESS = new Detour(Routes::any, Routes::first, Optional.empty());
+    private static final FallbackTarget ANY_PROCESS = new FallbackTarget(Routes::any, Routes::first, Optional.empty());
 
     /** Any replica can wait until it has all acknowledged commands. */
-    private static final Detour LEADER_OR_READY = new Detour(Routes::leader, Routes::ready, Optional.empty());
+    private static final FallbackTarget LEADER_OR_READY =
+            new FallbackTarget(Routes::leader, Routes::ready, Optional.empty());
 
     private final Client client;
     private final Duration timeout;
@@ -64,12 +65,12 @@ public final class Admin implements GroupAdmin {
 
     /** Returns the state of a member. Fails with {@code NotLeader} if it does not answer within this time. */
     public CompletableFuture<MemberStatus> status(PeerId member, Duration within) {
-        return status(Detour.to(member), within);
+        return status(FallbackTarget.to(member), within);
     }
 
     /** Returns the state of a member, and all else that it reports. Fails like {@link #status(PeerId, Duration)}. */
     public CompletableFuture<MemberDetails> details(PeerId member, Duration within) {
-        return report(Detour.to(member), within, MemberDetails::of);
+        return report(FallbackTarget.to(member), within, MemberDetails::of);
     }
 
     private CompletableFuture<MemberStatus> status(Calls.Target target, Duration within) {
@@ -88,7 +89,7 @@ public final class Admin implements GroupAdmin {
     public CompletableFuture<Optional<GroupIdentity>> identity() {
         return client.call(
                 ClientRequest.newBuilder().setStatus(true),
-                Detour.TO_LEADER,
+                FallbackTarget.TO_LEADER,
                 timeout,
                 answer -> Optional.of(answer.reply())
                         .filter(ClientReply::hasIdentity)
@@ -97,7 +98,7 @@ public final class Admin implements GroupAdmin {
 
     @Override
     public CompletableFuture<Membership> members() {
-        CompletableFuture<MemberStatus> status = status(Detour.TO_LEADER, timeout);
+        CompletableFuture<MemberStatus> status = status(FallbackTarget.TO_LEADER, timeout);
         CompletableFuture<Membership> members = status.thenApply(MemberStatus::membership);
         var unused = members.whenComplete((known, failure) -> status.cancel(false));
         return members;
@@ -121,7 +122,8 @@ public final class Admin implements GroupAdmin {
     }
 
     private CompletableFuture<Membership> change(ClientRequest.Builder request) {
-        return client.call(request, Detour.TO_LEADER, timeout, answer -> MembershipCodec.decode(answer.value()));
+        return client.call(
+                request, FallbackTarget.TO_LEADER, timeout, answer -> MembershipCodec.decode(answer.value()));
     }
 
     @Override
@@ -132,20 +134,22 @@ public final class Admin implements GroupAdmin {
     @Override
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
         return client.call(
-                ClientRequest.newBuilder().setTransferTo(to.value()), Detour.TO_LEADER, timeout, answer -> to);
+                ClientRequest.newBuilder().setTransferTo(to.value()), FallbackTarget.TO_LEADER, timeout, answer -> to);
     }
 
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
         CompletableFuture<String> removed = client.call(
-                ClientRequest.newBuilder().setRemoveConsumer(name), Detour.TO_LEADER, timeout, answer -> name);
+                ClientRequest.newBuilder().setRemoveConsumer(name), FallbackTarget.TO_LEADER, timeout, answer -> name);
         return MappedFuture.of(removed, ignored -> null);
     }
 
     /** Returns the members that this member knows to differ from the group. */
     public CompletableFuture<List<Divergence>> divergences(PeerId member) {
         return report(
-                Detour.to(member), timeout, report -> MemberDetails.of(report).divergences());
+                FallbackTarget.to(member),
+                timeout,
+                report -> MemberDetails.of(report).divergences());
     }
 
     /**
@@ -155,14 +159,14 @@ public final class Admin implements GroupAdmin {
     public CompletableFuture<Long> check() {
         return client.call(
                 ClientRequest.newBuilder().setCheck(true),
-                Detour.TO_LEADER,
+                FallbackTarget.TO_LEADER,
                 timeout,
                 answer -> answer.reply().getCheck().getIndex());
     }
 
     /** Returns how far a member is with the check at this entry. Ask again until it has a digest or a problem. */
     public CompletableFuture<StateDigest> checked(PeerId member, long index) {
-        return client.call(ClientRequest.newBuilder().setChecked(index), Detour.to(member), timeout, answer -> {
+        return client.call(ClientRequest.newBuilder().setChecked(index), FallbackTarget.to(member), timeout, answer -> {
             CheckReply reply = answer.reply().getCheck();
             return new StateDigest(
                     reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
@@ -174,7 +178,7 @@ public final class Admin implements GroupAdmin {
     public CompletableFuture<Long> checkpoint(PeerId member) {
         return client.call(
                 ClientRequest.newBuilder().setCheckpoint(false),
-                Detour.to(member),
+                FallbackTarget.to(member),
                 timeout,
                 answer -> answer.reply().getChunk().getIndex());
     }

@@ -80,8 +80,8 @@ final class Calls {
         /** Whether the replica has answered that it cannot execute the request now. */
         private boolean isDeclined;
 
-        /** Since when only the substitute of a {@link Detour} answers. */
-        private OptionalLong detourSinceNanos = OptionalLong.empty();
+        /** Since when only the substitute of a {@link FallbackTarget} answers. */
+        private OptionalLong fallbackSinceNanos = OptionalLong.empty();
 
         /** Why a replica could not forward the request. */
         private Optional<String> notForwarded = Optional.empty();
@@ -180,15 +180,17 @@ final class Calls {
         Optional<PeerId> direct = call.target.in(routes);
         call.request.clearForwardTo();
         if (direct.isPresent()
-                || !(call.target instanceof Detour detour)
-                || detour.substitute().in(routes).isEmpty()) {
-            call.detourSinceNanos = OptionalLong.empty();
+                || !(call.target instanceof FallbackTarget fallback)
+                || fallback.substitute().in(routes).isEmpty()) {
+            call.fallbackSinceNanos = OptionalLong.empty();
             return direct;
         }
-        long since = call.detourSinceNanos.orElse(nowNanos);
-        call.detourSinceNanos = OptionalLong.of(since);
-        detour.forwardTo().ifPresent(call.request::setForwardTo);
-        return nowNanos - since >= Detour.AFTER_NANOS ? detour.substitute().in(routes) : Optional.empty();
+        long since = call.fallbackSinceNanos.orElse(nowNanos);
+        call.fallbackSinceNanos = OptionalLong.of(since);
+        fallback.forwardTo().ifPresent(call.request::setForwardTo);
+        return nowNanos - since >= FallbackTarget.AFTER_NANOS
+                ? fallback.substitute().in(routes)
+                : Optional.empty();
     }
 
     private void send(Call call, long nowNanos) {

@@ -17,6 +17,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.Version;
+import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -65,7 +66,7 @@ import org.slf4j.Logger;
  */
 public final class Client implements GroupCalls, AutoCloseable {
     private static final Logger LOG = ForeignText.logger(Client.class);
-    static final long TICK_NANOS = Duration.ofMillis(25).toNanos();
+    private static final long TICK_NANOS = Duration.ofMillis(25).toNanos();
     private static final int REQUEST_OVERHEAD_BYTES = 128;
     private static final long CLOSE_SESSION_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -100,7 +101,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         this.host = host;
         timeoutNanos = nanosOf(options.requestTimeout());
         lane = host.lightLane(group + "-client");
-        callbacks = new Callbacks("client of " + group, host, List.of());
+        callbacks = new Callbacks("client of " + group, host, List.of(), CallbackExecutor.Policy.ORDER_UNTIL_DEADLINE);
         submissions = new Submissions(
                 options,
                 transport.frameBytesMax() - REQUEST_OVERHEAD_BYTES,
@@ -291,7 +292,7 @@ public final class Client implements GroupCalls, AutoCloseable {
      * and so do queries with a {@link #position} of the former history. The client never returns to that history.
      */
     public Client followNewHistories() {
-        routes.followNewHistories(() -> commands.forgetSession(host.random()));
+        routes.allowNewHistories(() -> commands.forgetSession(host.random()));
         return this;
     }
 
@@ -348,8 +349,8 @@ public final class Client implements GroupCalls, AutoCloseable {
             commands.failUnsent(failure);
             calls.failAll(failure);
         });
-        boolean isDelivering = completions.flush();
-        if (!isTicking && (isDelivering || routes.isDeciding() || !commands.isIdle() || !calls.isIdle())) {
+        completions.flush();
+        if (!isTicking && (routes.isDeciding() || !commands.isIdle() || !calls.isIdle())) {
             isTicking = true;
             lane.after(TICK_NANOS, this::tick);
         }
@@ -357,11 +358,8 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     private void tick() {
         isTicking = false;
-        long nowNanos = host.nanoTime();
-        completions.tick(nowNanos);
-        calls.run(nowNanos);
-        // A callback may have submitted a request and then blocked.
-        beginSubmitted();
+        calls.run(host.nanoTime());
+        proceed();
     }
 
     private void receive(PeerId from, Bytes frame) {

@@ -3,13 +3,14 @@
 package io.consenso.client;
 
 import io.consenso.RequestFuture;
+import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.LibraryCalls;
-import io.consenso.spi.Surroundings;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A request of the application, from its submission until its future completes. */
-abstract class Request<T> implements Surroundings.Action<RuntimeException> {
+abstract class Request<T> extends Callback {
     final CompletableFuture<T> future = new RequestFuture<>();
     final boolean isOfLibrary = LibraryCalls.isInside();
     final boolean isRenewal = isOfLibrary && LibraryCalls.isRenewing();
@@ -22,14 +23,12 @@ abstract class Request<T> implements Surroundings.Action<RuntimeException> {
     /** Whether it needs no place among the pending requests, or none any more. It never becomes false again. */
     boolean isReleased;
 
-    /** Whether a thread has begun to complete the future. */
-    boolean isClaimed;
-
     /** What its reply takes of the room for replies that wait. Set before the request is passed to another lane. */
     int replyBytes;
 
     private @Nullable T value;
     private @Nullable Throwable failure;
+    private Consumer<Request<?>> release = request -> {};
 
     /** @param isCounted whether it takes a place among the pending requests */
     Request(int bytes, boolean isCounted, long deadlineNanos) {
@@ -45,7 +44,19 @@ abstract class Request<T> implements Surroundings.Action<RuntimeException> {
         return false;
     }
 
-    final void setOutcome(@Nullable T result, @Nullable Throwable thrown) {
+    @Override
+    protected final Object target() {
+        return future;
+    }
+
+    @Override
+    protected final boolean isDue(long nowNanos) {
+        return deadlineNanos - nowNanos <= 0;
+    }
+
+    /** Sets the outcome, and the action that frees the place of the request and the memory of its reply. */
+    final void setOutcome(@Nullable T result, @Nullable Throwable thrown, Consumer<Request<?>> releasing) {
+        release = releasing;
         value = result;
         failure = thrown;
     }
@@ -53,6 +64,8 @@ abstract class Request<T> implements Surroundings.Action<RuntimeException> {
     /** Completes the future with the outcome, which runs the callbacks of the application. */
     @Override
     public final void run() {
+        // First, so that a callback finds room for the next request.
+        release.accept(this);
         if (failure == null) {
             future.complete(value);
         } else {

@@ -158,7 +158,7 @@ final class Routes {
                 && named.contains(from)
                 && reply.hasLocation()
                 && !reply.getLocation().getSelf().equals(from.value());
-        UsedHistory.Relation relation = isMisnamed ? UsedHistory.Relation.UNKNOWN : history.meet(reply);
+        UsedHistory.Relation relation = isMisnamed ? UsedHistory.Relation.UNKNOWN : history.compareAndLearn(reply);
         if (relation == UsedHistory.Relation.OTHER) {
             answers.remove(from);
             leader = leader.filter(known -> !known.equals(from));
@@ -236,7 +236,7 @@ final class Routes {
      *
      * @param forget runs before each move
      */
-    void followNewHistories(Runnable forget) {
+    void allowNewHistories(Runnable forget) {
         beforeMove = Optional.of(forget);
     }
 
@@ -263,7 +263,7 @@ final class Routes {
             return Optional.empty();
         }
         replacedSinceNanos = OptionalLong.empty();
-        return successor.map(other -> mayFollow(other) ? follow(other) : halt(other));
+        return successor.map(other -> mayMoveTo(other) ? moveTo(other) : halt(other));
     }
 
     /** Returns the answer of another history that leads in place of a member, or of all of them, if there is no leader. */
@@ -272,20 +272,20 @@ final class Routes {
             return Optional.empty();
         }
         return foreign.values().stream()
-                .filter(other -> other.getLocation().getLeads() && !history.follows(other))
+                .filter(other -> other.getLocation().getLeads() && !history.supersedes(other))
                 .filter(other -> answers.values().stream()
                         .filter(Location::getHasState)
                         .allMatch(
                                 own -> own.containsAddresses(other.getLocation().getSelf())))
-                .min(Comparator.comparing(other -> !mayFollow(other)));
+                .min(Comparator.comparing(other -> !mayMoveTo(other)));
     }
 
     /** A client that returned to a history could alternate between two groups that both run. */
-    private boolean mayFollow(ClientReply other) {
+    private boolean mayMoveTo(ClientReply other) {
         return beforeMove.isPresent() && !history.hasLeft(IdentityCodec.decode(other.getIdentity()));
     }
 
-    private ConsensusException follow(ClientReply other) {
+    private ConsensusException moveTo(ClientReply other) {
         String message = replacement(other) + ". Requests that waited have failed; further ones go to the new history";
         LOG.warn("{}", message);
         beforeMove.orElseThrow().run();
@@ -330,7 +330,7 @@ final class Routes {
 
     /** Returns the failure of a request that had no effect and has reached its deadline. */
     ConsensusException unanswered() {
-        return successor().filter(other -> !mayFollow(other)).map(this::halted).orElseGet(this::unreachable);
+        return successor().filter(other -> !mayMoveTo(other)).map(this::halted).orElseGet(this::unreachable);
     }
 
     private String silence() {

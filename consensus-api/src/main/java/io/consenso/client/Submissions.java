@@ -3,6 +3,7 @@
 package io.consenso.client;
 
 import io.consenso.ConsensusException;
+import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.VirtualCallers;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the requests of the application, and passes them to the client lane. All requests that arrive before the lane
  * runs share one wake-up, and their commands share frames. Thread-safe.
  */
-final class Submissions {
+final class Submissions implements CallbackExecutor.Batch {
     /** Enough for a coordination client to acquire and release. */
     private static final int LIBRARY_RESERVE = 8;
 
@@ -35,7 +36,7 @@ final class Submissions {
     private boolean isLaneWoken;
     private boolean isClosed;
 
-    /** The requests of this thread wait until it calls {@link #wake}. */
+    /** The requests of this thread wait for the {@link #end} of its batch. */
     private @Nullable Thread collector;
 
     /** @param begin calls {@link #take} on the lane */
@@ -124,14 +125,20 @@ final class Submissions {
         return isNeeded;
     }
 
-    /** Lets the requests of this thread wait for {@link #wake}, or those of no thread. */
-    synchronized void collectFrom(@Nullable Thread thread) {
-        collector = thread;
+    @Override
+    public synchronized void begin() {
+        collector = Thread.currentThread();
     }
 
     /** Begins the collected requests, on the calling thread if the lane is idle. */
-    void wake() {
-        if (needsWakeUp()) {
+    @Override
+    public void end() {
+        boolean mustWake;
+        synchronized (this) {
+            collector = null;
+            mustWake = needsWakeUp();
+        }
+        if (mustWake) {
             lane.execute(begin);
         }
     }
@@ -156,19 +163,8 @@ final class Submissions {
         }
     }
 
-    /** Makes room for another request. Returns true only for the first call, whose thread must complete the future. */
-    synchronized boolean tryClaim(Request<?> request) {
-        release(request);
-        boolean isFirst = !request.isClaimed;
-        request.isClaimed = true;
-        return isFirst;
-    }
-
-    synchronized boolean isClaimed(Request<?> request) {
-        return request.isClaimed;
-    }
-
-    private synchronized void release(Request<?> request) {
+    /** Makes room for another request. Calling it again has no effect. */
+    synchronized void release(Request<?> request) {
         request.isReleased = true;
         if (request.holdsPlace) {
             request.holdsPlace = false;

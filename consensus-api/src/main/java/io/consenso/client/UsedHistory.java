@@ -39,7 +39,7 @@ final class UsedHistory {
     }
 
     /** Returns whether the sender of a reply is left from the first history of the group, and the client uses a later one. */
-    boolean follows(ClientReply reply) {
+    boolean supersedes(ClientReply reply) {
         GroupIdentity sender = IdentityCodec.decode(reply.getIdentity());
         return sender.historyId() == 0
                 && used.filter(own -> own.historyId() != 0 && own.groupId() == sender.groupId())
@@ -57,7 +57,7 @@ final class UsedHistory {
     }
 
     /** Compares the sender of a reply with the history. Takes its identity if that is the first or a more complete one. */
-    Relation meet(ClientReply reply) {
+    Relation compareAndLearn(ClientReply reply) {
         if (!reply.hasIdentity()) {
             // A group without an id may have members with an older build.
             return hasGroupId() ? Relation.UNKNOWN : Relation.SAME;

@@ -23,7 +23,7 @@ class CallbackPlaceTest {
     }
 
     private static int placeOf(String... classes) {
-        return CallbackLog.placeOf(Stream.of(classes)
+        return BlockedCallbacks.placeOf(Stream.of(classes)
                 .map(name -> new StackTraceElement(name, "run", null, 1))
                 .toArray(StackTraceElement[]::new));
     }

@@ -157,7 +157,7 @@ final class RingElectionProcess implements ElectionProcess<RingElectionMessage> 
     }
 
     private List<Send<RingElectionMessage>> lead(long nowNanos) {
-        follow(self);
+        acceptLeader(self);
         hasSentElected = true;
         return sendNext(nowNanos, new RingElectionMessage.Elected(round, self));
     }
@@ -170,7 +170,7 @@ final class RingElectionProcess implements ElectionProcess<RingElectionMessage> 
         if (elected.leader().equals(self) || hasSentElected) {
             return List.of();
         }
-        follow(elected.leader());
+        acceptLeader(elected.leader());
         hasSentElected = true;
         return sendNext(nowNanos, elected);
     }
@@ -182,7 +182,7 @@ final class RingElectionProcess implements ElectionProcess<RingElectionMessage> 
         }
         enter(heartbeat.round(), nowNanos);
         if (leader == null && heartbeat.role() == Role.LEADS) {
-            follow(from);
+            acceptLeader(from);
         } else if (from.equals(leader) && heartbeat.role() == Role.ABSTAINS) {
             // The leader has resigned, or it has restarted before anyone suspected it.
             return begin(nowNanos);
@@ -200,7 +200,7 @@ final class RingElectionProcess implements ElectionProcess<RingElectionMessage> 
         }
     }
 
-    private void follow(PeerId elected) {
+    private void acceptLeader(PeerId elected) {
         leader = elected;
         largestSent = null;
         abstains = false;

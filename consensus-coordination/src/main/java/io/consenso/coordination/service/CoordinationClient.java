@@ -8,7 +8,7 @@ import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.RequestFuture;
 import io.consenso.coordination.internal.CallbackLanes;
-import io.consenso.coordination.internal.Uses;
+import io.consenso.coordination.internal.ReferenceCount;
 import io.consenso.coordination.service.internal.state.MachineObserver;
 import io.consenso.coordination.service.internal.state.QueueKey;
 import io.consenso.coordination.service.internal.state.QueuedRequest;
@@ -60,7 +60,7 @@ final class CoordinationClient implements MachineObserver {
     private final PendingAcquires acquires;
     private final KeepAlives keepAlives;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Uses laneUses = new Uses();
+    private final ReferenceCount laneUses = new ReferenceCount();
     private final Outage outage;
     private final RefusedCandidates refusedCandidates = new RefusedCandidates();
     private volatile long id;

@@ -116,7 +116,7 @@ final class RemoteState {
     }
 
     /** Starts again without a state if the remote client has followed a new history. Returns whether it has. */
-    private synchronized boolean followHistory() {
+    private synchronized boolean resetIfHistoryChanged() {
         Optional<GroupIdentity> former = history;
         history = client.identity();
         if (former.isEmpty() || history.filter(former.get()::differsFrom).isEmpty() || isStopped || fault.isDone()) {
@@ -140,7 +140,7 @@ final class RemoteState {
 
     /** The lock keeps the replies in the order of the commands, also if one arrives before its callback is set. */
     private synchronized CompletableFuture<Bytes> propose(Bytes command) {
-        followHistory();
+        resetIfHistoryChanged();
         pollIfRefused();
         long sender = ownClient;
         return fault.isDone()
@@ -170,7 +170,7 @@ final class RemoteState {
             return CompletableFuture.completedFuture(reply);
         }
         long index = client.index();
-        followHistory();
+        resetIfHistoryChanged();
         if (sender != ownClient) {
             return CompletableFuture.failedFuture(
                     new ConsensusException.OutcomeUnknown("applied, but perhaps in a history that has ended"));
@@ -197,7 +197,7 @@ final class RemoteState {
 
     /** Sends the next query, unless such a query is in progress. */
     private synchronized void poll() {
-        followHistory();
+        resetIfHistoryChanged();
         if (isStopped || isResting || fault.isDone() || polls.stream().anyMatch(poll -> !poll.waits())) {
             return;
         }
@@ -247,7 +247,7 @@ final class RemoteState {
     }
 
     private void ended(Poll poll, @Nullable Bytes reply, @Nullable Throwable failure) {
-        if (followHistory() || !remove(poll)) {
+        if (resetIfHistoryChanged() || !remove(poll)) {
             return;
         }
         if (rejected.shouldRepeat(failure, host.nanoTime())) {
@@ -317,7 +317,7 @@ final class RemoteState {
     }
 
     private synchronized boolean isOfFormerHistory(Poll poll) {
-        followHistory();
+        resetIfHistoryChanged();
         return poll.query().getEvents().getClient() != ownClient;
     }
 

@@ -40,7 +40,7 @@ final class WaitingAnswers {
     private final Host host;
     private final long bytesMax;
     private final long timeoutNanos;
-    private final AtomicLong bytes = new AtomicLong();
+    private final WaitingReplies memory;
     private final AtomicLong reads = new AtomicLong();
 
     /** In the order of their deadlines. */
@@ -57,6 +57,7 @@ final class WaitingAnswers {
         this.callbacks = callbacks;
         this.host = host;
         this.bytesMax = bytesMax;
+        memory = new WaitingReplies(host, bytesMax);
         timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     }
 
@@ -132,7 +133,7 @@ final class WaitingAnswers {
 
         private void receive(CoordinationReply reply) {
             answerBytes = reply.getSerializedSize();
-            if (answerBytes <= heldBytes || bytes.get() - heldBytes < bytesMax) {
+            if (answerBytes <= heldBytes || memory.hasRoom(heldBytes)) {
                 hold(answerBytes);
                 answered.complete(convert.apply(reply));
             } else {
@@ -144,14 +145,14 @@ final class WaitingAnswers {
         }
 
         void hold(int wanted) {
-            bytes.addAndGet((long) wanted - heldBytes);
+            memory.add((long) wanted - heldBytes);
             heldBytes = wanted;
         }
 
         /** Returns false if the read stays postponed. */
         boolean tryResume() {
             long leftNanos = timeoutNanos - (host.nanoTime() - beganNanos);
-            if (leftNanos > 0 && bytes.get() < bytesMax) {
+            if (leftNanos > 0 && memory.hasRoom(0)) {
                 postponed.remove(this);
                 hold(answerBytes);
                 send(ReadMode.LINEARIZABLE.withTimeout(Duration.ofNanos(leftNanos)));

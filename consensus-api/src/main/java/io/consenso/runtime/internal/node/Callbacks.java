@@ -5,6 +5,9 @@ package io.consenso.runtime.internal.node;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.engine.Progress;
+import io.consenso.internal.calls.BlockedCallbacks;
+import io.consenso.internal.calls.Callback;
+import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
@@ -21,7 +24,7 @@ import org.slf4j.Logger;
  * Runs application code that does not run on the apply lane: listeners, actions on futures that fail, and all actions
  * if the replica renews leases. This code may block, throw or call the replica without delaying anything else.
  *
- * <p>Listeners receive one event at a time on a separate lane. {@link CompletionLanes} complete the futures.
+ * <p>Listeners receive one event at a time on a separate lane. A {@link CallbackExecutor} completes the futures.
  */
 public final class Callbacks {
     private static final Logger LOG = ForeignText.logger(Callbacks.class);
@@ -33,17 +36,21 @@ public final class Callbacks {
     private final Host.Lane timers;
     private final BlockedCallbacks blocked;
     private final BlockedCallbacks.Watch listening;
-    private final CompletionLanes completions;
+    private final CallbackExecutor completions;
 
     public Callbacks(String name, Host host, List<ReplicaListener> listeners) {
+        this(name, host, listeners, CallbackExecutor.Policy.DEADLINES);
+    }
+
+    public Callbacks(String name, Host host, List<ReplicaListener> listeners, CallbackExecutor.Policy policy) {
         this.name = name;
         this.host = host;
         this.listeners = List.copyOf(listeners);
         events = host.lane(name + "-listeners");
         timers = host.lightLane(name + "-callback-timers");
-        blocked = new BlockedCallbacks(name, timers);
+        blocked = new BlockedCallbacks(name, LOG, timers);
         listening = blocked.newWatch();
-        completions = new CompletionLanes(name, host, timers, blocked);
+        completions = new CallbackExecutor(name, host, policy, blocked);
     }
 
     /** Sends an event to all listeners. Any thread. */
@@ -94,7 +101,7 @@ public final class Callbacks {
 
     /** Does the same. If the future is given and has no callbacks, it completes also while all lanes block. */
     public void complete(@Nullable CompletableFuture<?> future, Runnable completion) {
-        if (!completions.tryAdd(future, completion)) {
+        if (!completions.tryExecute(Callback.of(future, Callback.Priority.NONE, completion))) {
             completion.run();
         }
     }
@@ -115,6 +122,11 @@ public final class Callbacks {
     /** Returns why {@link #requireRoom} refuses all requests of the application. Takes no lock. */
     public Optional<String> problem() {
         return completions.problem();
+    }
+
+    /** Returns what completes the futures. */
+    public CallbackExecutor executor() {
+        return completions;
     }
 
     /** Returns what logs callbacks that block, also those that run elsewhere. */
@@ -149,14 +161,14 @@ public final class Callbacks {
 
     /** Does the first part of {@link #close}: waits for the actions, and sends the last event. */
     public void beginClose(CloseWait wait) {
-        await(wait, () -> completions.close(wait));
+        await(wait, () -> completions.close(wait::close));
         tell(ReplicaListener::onClosed);
     }
 
     /** Does the second part of {@link #close}: waits for the listeners. */
     public void finishClose(CloseWait wait) {
         await(wait, () -> wait.close(events));
-        completions.closeTimers();
+        timers.close();
     }
 
     private void await(CloseWait wait, Runnable waiting) {

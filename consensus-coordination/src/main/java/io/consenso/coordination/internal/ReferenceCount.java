@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Counts the uses of a lane, so that it closes after the last one and drops no task. The owner has the first use. It takes
  * no lock, which a virtual thread could hold while it waits for a carrier.
  */
-public final class Uses {
+public final class ReferenceCount {
     private final AtomicLong count = new AtomicLong(1);
 
     /** Begins a use. Returns false if the last one has ended. */

@@ -12,14 +12,16 @@ import java.util.Optional;
  * @param forwardTo the member to which the substitute forwards the request, or an empty name for the leader. Empty if
  *     the substitute executes it
  */
-record Detour(Calls.Target direct, Calls.Target substitute, Optional<String> forwardTo) implements Calls.Target {
+record FallbackTarget(Calls.Target direct, Calls.Target substitute, Optional<String> forwardTo)
+        implements Calls.Target {
     /** How long a request waits for its direct target, although the substitute has answered. */
     static final long AFTER_NANOS = Duration.ofMillis(500).toNanos();
 
-    static final Detour TO_LEADER = new Detour(Routes::leader, Routes::forwarderToLeader, Optional.of(""));
+    static final FallbackTarget TO_LEADER =
+            new FallbackTarget(Routes::leader, Routes::forwarderToLeader, Optional.of(""));
 
-    static Detour to(PeerId member) {
-        return new Detour(routes -> routes.member(member), Routes::forwarder, Optional.of(member.value()));
+    static FallbackTarget to(PeerId member) {
+        return new FallbackTarget(routes -> routes.member(member), Routes::forwarder, Optional.of(member.value()));
     }
 
     @Override
