@@ -47,7 +47,9 @@ module io.consenso.api {
     exports io.consenso.internal.query to
             io.consenso.storage.rocksdb;
     exports io.consenso.runtime;
-    exports io.consenso.runtime.internal.time to
+    exports io.consenso.runtime.internal.core to
+            io.consenso.testkit;
+    exports io.consenso.runtime.internal.timer to
             io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to
             io.consenso.testkit;

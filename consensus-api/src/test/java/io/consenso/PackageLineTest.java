@@ -45,24 +45,15 @@ class PackageLineTest {
 
     private static final String RUNTIME = "io.consenso.runtime";
 
-    private static final List<String> RUNTIME_LINE = Stream.of(
-                    "wire",
-                    "node",
-                    "core.log",
-                    "core.request",
-                    "files",
-                    "snapshot",
-                    "feed",
-                    "divergence",
-                    "time",
-                    "apply",
-                    "member",
-                    "repair",
-                    "quiescence",
-                    "loop",
-                    "remote",
-                    "replica")
-            .map(name -> RUNTIME + ".internal." + name)
+    /** The core, and what it is built on. */
+    private static final List<String> CORE = inRuntime("wire node core core.log core.request core.apply core.loop");
+
+    private static final List<String> FEATURES =
+            inRuntime("bootstrap space leadership quiescence health version membership"
+                    + " clock divergence files feed timer effects check migration snapshot repair remote");
+
+    private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica"))
+            .flatMap(List::stream)
             .toList();
 
     private static final int CLASSES_MAX = 30;
@@ -79,6 +70,18 @@ class PackageLineTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(right.toArray(String[]::new))
                 .allowEmptyShould(true)
+                .check(CLASSES);
+    }
+
+    @Test
+    void theCoreImportsNoFeature() {
+        String[] core = CORE.toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAnyPackage(core)
+                .should()
+                .dependOnClassesThat(resideInAPackage(RUNTIME + ".internal..")
+                        .and(not(JavaClass.Predicates.resideInAnyPackage(core))))
                 .check(CLASSES);
     }
 
@@ -149,5 +152,11 @@ class PackageLineTest {
         return Stream.of(LINE, RUNTIME_LINE)
                 .flatMap(line -> IntStream.range(0, line.size() - 1)
                         .mapToObj(i -> Arguments.of(line.get(i), line.subList(i + 1, line.size()))));
+    }
+
+    private static List<String> inRuntime(String names) {
+        return Stream.of(names.split(" "))
+                .map(name -> RUNTIME + ".internal." + name)
+                .toList();
     }
 }

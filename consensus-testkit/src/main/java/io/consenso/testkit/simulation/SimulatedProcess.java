@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
+import io.consenso.runtime.internal.core.AuditingHost;
 import io.consenso.spi.Host;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -84,7 +85,7 @@ final class SimulatedProcess {
     }
 
     /** The host of one process. */
-    static final class SimulatedHost implements Host {
+    static final class SimulatedHost implements Host, AuditingHost {
         private final SimulatedProcess process;
         private final String purpose;
         private int generators;

@@ -22,7 +22,7 @@ public final class DigestSamples {
     private final RunningDigest digest;
     private final Listener listener;
     private final List<PeerId> served = new ArrayList<>(2);
-    private long servedAtNanos;
+    private long nextRoundAt = Long.MIN_VALUE;
 
     /** A sample of each peer at an entry that this replica has not applied yet. */
     private final Map<PeerId, DigestSample> early = new HashMap<>(2);
@@ -37,15 +37,30 @@ public final class DigestSamples {
         this.listener = listener;
     }
 
-    /** Returns the sample for the next frame to this peer, if one is due. */
-    public @Nullable DigestSample takeFor(PeerId peer, Membership members, long nowNanos) {
-        if (served.isEmpty() || nowNanos - servedAtNanos >= INTERVAL_NANOS) {
+    /** Makes a sample due for each peer, if the interval is over. */
+    void beginRoundIfDue(Membership members, long nowNanos) {
+        if (nowNanos >= nextRoundAt) {
             served.clear();
-            servedAtNanos = nowNanos;
+            nextRoundAt = nowNanos + INTERVAL_NANOS;
             if (!early.isEmpty()) {
                 early.keySet().retainAll(members.members().keySet());
             }
-        } else if (served.contains(peer)) {
+        }
+    }
+
+    long nextRoundAt() {
+        return nextRoundAt;
+    }
+
+    /** Returns whether this many peers have got the sample of this round. */
+    boolean isComplete(int peers) {
+        return served.size() >= peers;
+    }
+
+    /** Returns the sample for the next frame to this peer, if one is due. */
+    @Nullable
+    DigestSample takeFor(PeerId peer, Membership members) {
+        if (served.contains(peer)) {
             return null;
         }
         served.add(peer);

@@ -2,27 +2,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.divergence;
 
-import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.DiskState;
+import io.consenso.EffectSource;
 import io.consenso.ForeignText;
+import io.consenso.MigratingState;
+import io.consenso.ReplicatedState;
 import io.consenso.Version;
+import io.consenso.ViewableState;
+import io.consenso.internal.calls.Leases;
+import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StatePart;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.request.Admission;
+import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.divergence.DivergenceGuard.Tolerance;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Takes the outcomes of the applied entries to the running digest and the seals, as the version of the group demands. Apply
  * lane only, except the methods that return its parts.
  */
-public final class Outcomes {
+public final class Outcomes implements StatePart {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.digest.Outcomes");
 
     private final ReplicaContext context;
+    private final ApplyLane apply;
+    private final LogView log;
+    private final DigestComparison comparison;
+    private final boolean hasAdmission;
     private final RunningDigest digest = new RunningDigest();
     private final OutcomeRecorder recorder = new OutcomeRecorder(digest);
     private final DivergenceGuard trust;
@@ -34,17 +53,35 @@ public final class Outcomes {
     private boolean hasBegun;
     private boolean isFirstEntry;
     private boolean hasWarned;
+    private boolean hasUnreadableLog;
 
-    /**
-     * @param isPlain whether the state machine has none of the features that need deterministic replies
-     * @param mismatchChanged called when a seal begins or ends a mismatch
-     */
-    public Outcomes(ReplicaContext context, boolean isPlain, Replay replay, Runnable mismatchChanged) {
-        this.context = context;
+    Outcomes(ReplicaLoop<?> loop, Replay replay, DigestComparison comparison) {
         this.replay = replay;
-        trust = new DivergenceGuard(tolerance(context.options(), isPlain && !context.countsOnSeals()));
-        seals = new Seals(context, trust, replay, mismatchChanged);
+        this.comparison = comparison;
+        context = loop.context();
+        apply = loop.apply();
+        log = loop.log().tail();
+        hasAdmission = apply.replication().newAdmission(context.name()).isPresent();
+        trust = new DivergenceGuard(tolerance(context.options(), isPlain() && !context.countsOnSeals()));
+        seals = new Seals(context, trust, replay, comparison::mismatchChanged);
         preview = new SealPreview(context.name(), digest, replay, seals);
+    }
+
+    /** Returns whether the state machine has none of the features that need deterministic replies. */
+    private boolean isPlain() {
+        ReplicatedState machine = apply.replication().state();
+        return !hasFeatures()
+                && !hasAdmission
+                && machine.feature(MigratingState.class).isEmpty()
+                && machine.feature(Leases.class).isEmpty();
+    }
+
+    /** Returns whether the state machine has effects, views or files. Any thread. */
+    boolean hasFeatures() {
+        ReplicatedState machine = apply.replication().state();
+        return machine.feature(EffectSource.class).isPresent()
+                || machine.feature(ViewableState.class).isPresent()
+                || machine.feature(DiskState.class).isPresent();
     }
 
     private static Tolerance tolerance(ReplicaOptions options, boolean mayRepliesDiffer) {
@@ -74,21 +111,59 @@ public final class Outcomes {
         return calls;
     }
 
-    /** Checks the seal of an entry, if it has one. Returns whether the replica may serve. */
-    public boolean beginEntry(Bytes seal) throws MalformedFrameException {
-        if (!seal.isEmpty()) {
-            seals.check(seal);
+    @Override
+    public boolean seesCommands() {
+        return true;
+    }
+
+    /** Checks the seal. A replica that may not serve applies no entry whose replies a caller awaits here. */
+    @Override
+    public boolean mayApply(EntryCodec.Batch batch) throws MalformedFrameException {
+        if (!batch.seal().isEmpty()) {
+            seals.check(batch.seal());
         }
         recorder.beginEntry(seals.roomBytes());
-        trust.setStalled(false);
-        return trust.mayServe();
+        boolean stalls = !trust.mayServe() && apply.isAwaited(batch);
+        trust.setStalled(stalls);
+        return !stalls;
+    }
+
+    @Override
+    public void beforeCall() {
+        calls.begin();
+    }
+
+    @Override
+    public void onReply(Command command, Reply reply) {
+        calls.end(command.payload(), reply);
+        // The command of a timer has no session, and is not in the log.
+        if (reply.isRejection()
+                && command.session() != 0
+                && reply.bytes().equals(Admission.REFUSAL)
+                && replay.covers(command.index(), command.timeMillis())) {
+            hasUnreadableLog = true;
+            if (hasAdmission) {
+                undecodable(command);
+            }
+        }
+    }
+
+    @Override
+    public void onNotified(String method, @Nullable Exception thrown) {
+        if (thrown == null) {
+            calls.end(method);
+        } else {
+            calls.fail(method, thrown);
+        }
+    }
+
+    /** Returns whether a command from before the start could not be decoded. The former build may have applied it. */
+    public boolean hasUnreadableLog() {
+        return hasUnreadableLog;
     }
 
     /** Reports a command that this build cannot decode, although it lets no such command enter the log. */
-    public void undecodable(Command command) {
-        if (!replay.covers(command.index(), command.timeMillis())) {
-            return;
-        }
+    private void undecodable(Command command) {
         String text = "the command " + DifferenceText.show(command.payload()) + " in entry " + command.index()
                 + " has entered the log, but " + context.self() + " cannot decode it";
         if (hasSeals) {
@@ -100,7 +175,8 @@ public final class Outcomes {
     }
 
     /** Holds the replica until a seal confirms the failure of a call. Returns false unless the entry may have a seal. */
-    public boolean tryLeaveToSeal(long index, long timeMillis, Throwable failure) {
+    @Override
+    public boolean verifiesLater(long index, long timeMillis, PresumedDiskError failure) {
         if (!hasSeals || trust.acceptsDifferences() || !replay.covers(index, timeMillis)) {
             return false;
         }
@@ -109,13 +185,8 @@ public final class Outcomes {
         return true;
     }
 
-    /** Records that the entry which has begun is not applied now. */
-    public void stall() {
-        trust.setStalled(true);
-    }
-
-    /** Follows an entry with a version, before it calls the state machine. */
-    public void raise(Version before, Version raised) {
+    @Override
+    public void onVersion(Entry entry, Version before, Version raised) {
         // Builds of the application may have given different replies while they were mixed.
         boolean isNewBuild = raised.application() > before.application();
         isFirstEntry = !Format.DIGESTS.isPartOf(before);
@@ -124,7 +195,7 @@ public final class Outcomes {
         if (hasBegun || (Format.DIGESTS.isPartOf(raised) && (isNewBuild || isFirstEntry))) {
             digest.begin();
         }
-        follow(raised);
+        useVersion(raised);
     }
 
     /** Ends a call for a version. The comparison begins after the call in the entry that begins the first digest. */
@@ -135,12 +206,19 @@ public final class Outcomes {
         calls.end(method);
     }
 
-    private void follow(Version group) {
+    private void useVersion(Version group) {
         hasSeals = Format.SEALS.isPartOf(group);
         calls = hasSeals ? recorder : calls;
     }
 
-    public void endEntry(long index, long timeMillis) {
+    @Override
+    public void onApplied(Entry entry, long nowNanos) {
+        digest.reached(entry.index(), nowNanos);
+    }
+
+    @Override
+    public void afterEntry(Entry entry, EntryCodec.Batch batch, long timeMillis) {
+        long index = entry.index();
         EntryOutcome outcome = recorder.endEntry(index, timeMillis);
         if (hasBegun) {
             hasBegun = false;
@@ -150,14 +228,16 @@ public final class Outcomes {
         }
     }
 
-    /** Compares the state with the seals in the rest of the stored log. Call it before {@link #mayShow}. */
-    public void lookAhead(long appliedIndex, LogView log) {
+    /** Compares the state with the seals in the rest of the stored log. */
+    @Override
+    public void afterEntries(long appliedIndex) {
         if (hasSeals && trust.tolerance() != Tolerance.ALL) {
-            preview.follow(appliedIndex, log);
+            preview.readTo(appliedIndex, log);
         }
     }
 
     /** Returns whether queries and subscribers may see the state at this index. */
+    @Override
     public boolean mayShow(long appliedIndex) {
         return trust.mayServe() && !preview.refutes(appliedIndex);
     }
@@ -179,13 +259,26 @@ public final class Outcomes {
         return trust.tolerance() != Tolerance.ALL && seals.hasUnsealedUpTo(index);
     }
 
-    /** Continues with the digest of a snapshot. */
-    public void restore(long index, OptionalLong stored, Version group) {
-        digest.restore(stored);
-        follow(group);
+    @Override
+    public void capture(SnapshotHeader.Builder header) {
+        digest.capture().ifPresent(header::setDigest);
+    }
+
+    @Override
+    public void restore(SnapshotHeader header, Version group, long index) {
+        digest.restore(header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty());
+        useVersion(group);
         trust.setStalled(false);
         if (hasSeals) {
             seals.restore(index, (int) digest.mark());
+        }
+    }
+
+    @Override
+    public void afterRestore(long index, boolean isFetched) {
+        digest.reached(index, context.host().nanoTime());
+        if (isFetched) {
+            comparison.copied(index);
         }
     }
 }

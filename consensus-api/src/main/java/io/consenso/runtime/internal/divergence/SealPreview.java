@@ -48,7 +48,7 @@ final class SealPreview {
     }
 
     /** Reads on to the seal of the applied entry. It reads no entry twice. */
-    void follow(long appliedIndex, LogView log) {
+    void readTo(long appliedIndex, LogView log) {
         if (appliedIndex >= replay.lastIndex()) {
             ahead.clear();
             return;

@@ -7,11 +7,14 @@ import io.consenso.ConsensusException;
 import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.Version;
+import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ConsumerChange;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The named consumers of a replica. Connects their runners with the leadership and with the {@link ConsumerPositions}. The
  * leader runs them all. Thread-safe. Reading takes no lock, because virtual threads check the health.
  */
-public final class Consumers {
+public final class Consumers implements StatePart {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final int SHOWN_MAX = 3;
 
@@ -138,7 +141,7 @@ public final class Consumers {
     }
 
     /** Sets the version of the group at the applied position. Apply lane. */
-    public void follow(Version group) {
+    private void useVersion(Version group) {
         boolean wasSupported = isSupported();
         version = group;
         if (!wasSupported) {
@@ -151,7 +154,7 @@ public final class Consumers {
     }
 
     /** Applies the changes in an entry. Apply lane. */
-    public void apply(long index, List<ConsumerChange> changes) {
+    private void apply(long index, List<ConsumerChange> changes) {
         for (ConsumerChange change : changes) {
             boolean existed = positions.get(change.getName()) != null;
             positions.apply(index, change);
@@ -181,6 +184,7 @@ public final class Consumers {
     }
 
     /** Apply lane. */
+    @Override
     public void capture(SnapshotHeader.Builder header) {
         if (isSupported()) {
             positions.capture().ifPresent(header::setConsumers);
@@ -188,7 +192,9 @@ public final class Consumers {
     }
 
     /** Apply lane. */
-    public void restore(SnapshotHeader header) {
+    @Override
+    public void restore(SnapshotHeader header, Version group, long index) {
+        useVersion(group);
         positions.restore(header.getConsumers());
         positionsChanged();
     }
@@ -260,5 +266,18 @@ public final class Consumers {
     /** Call it after {@link #stop}. Waits for the handlers as long as time is left. */
     public void close(CloseWait wait) {
         runners.values().forEach(runner -> wait.close(runner.lane()));
+    }
+
+    @Override
+    public void onVersion(Entry entry, Version before, Version raised) {
+        useVersion(raised);
+    }
+
+    /** The state machine does not see the consumers, so their changes outdate no update of a primary. */
+    @Override
+    public void afterCommands(Entry entry, EntryCodec.Batch batch) {
+        if (!batch.consumers().isEmpty()) {
+            apply(entry.index(), batch.consumers());
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.runtime.internal.files.ListedFile.Kind;
+import io.consenso.runtime.internal.node.StateReaders;
 import io.consenso.spi.SnapshotStore.Stored;
 import java.io.FileOutputStream;
 import java.io.IOError;

@@ -2,145 +2,170 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.quiescence;
 
+import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
-import io.consenso.runtime.internal.core.log.FrameSender;
-import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogEnd;
-import io.consenso.spi.Host;
+import io.consenso.spi.Entry;
+import io.consenso.spi.MalformedFrameException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
  * Decides how fast the time of the engine passes: not at all while the group sleeps, and slowly while many groups are
- * awake. Joins {@link Sleep}, {@link EngineClock} and {@link StopNotices} for the loop. Loop lane only.
+ * awake. Connects {@link Sleep}, {@link ClockSpeed} and {@link StopNotices} with the loop.
  */
-public final class Pacing {
-    private final EngineClock clock;
+public final class Pacing extends LoopTask {
+    private final ClockSpeed speed;
     private final Sleep sleep;
     private final StopNotices stops;
+    private final BooleanSupplier isUrgent;
+    private long wakeAtNanos = NEVER;
 
-    public Pacing(ReplicaContext context, GroupSetup<?> setup, FrameSender frames) {
-        long timeout = setup.timeoutNanos();
-        boolean mayPause = setup.engine().mayPause();
+    /**
+     * Creates the task.
+     *
+     * @param isUrgent whether the application waits for something that needs the full speed
+     */
+    public Pacing(ReplicaLoop<?> loop, BooleanSupplier isUrgent) {
+        super(loop);
+        this.isUrgent = isUrgent;
+        ReplicaContext context = loop.context();
+        long timeout = loop.setup().timeoutNanos();
+        boolean mayPause = loop.setup().engine().mayPause();
         int groupsAtFullSpeed = mayPause ? context.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
         long sleepAfter = mayPause ? context.options().sleepAfter().toNanos() : Long.MAX_VALUE;
         long now = context.host().nanoTime();
-        stops = new StopNotices(context.self(), frames, timeout);
-        clock = new EngineClock(context.node(), groupsAtFullSpeed, timeout, now);
-        sleep = new Sleep(context.self(), frames, clock, sleepAfter, timeout, now);
+        stops = new StopNotices(context.self(), loop.frames(), timeout);
+        speed = new ClockSpeed(loop.clock(), context.node(), groupsAtFullSpeed, timeout, now);
+        sleep = new Sleep(loop, speed, sleepAfter, now);
     }
 
-    public void start(long nowNanos) {
-        clock.start(nowNanos);
-    }
-
-    public void stop(long nowNanos) {
-        clock.stop(nowNanos);
-    }
-
-    /** Tells the members that this replica has stopped. */
-    public void tellPeers(Progress last, Host.Lane lane) {
-        stops.stopped(last, lane);
-    }
-
-    /** Returns the time of the engine. */
-    public long time(long nowNanos) {
-        return clock.time(nowNanos);
-    }
-
-    public int slowdown() {
-        return clock.slowdown();
-    }
-
-    public boolean isAsleep() {
-        return sleep.isAsleep();
-    }
-
+    /** Returns whether the member has sent nothing since this leader asked it to sleep. */
     public boolean isSilent(PeerId peer) {
         return sleep.isSilent(peer);
     }
 
-    /** Records a frame other than a stop notice. */
-    public void onFrame(PeerId from, Envelope envelope, Progress progress, long nowNanos) {
-        sleep.onFrame(from, envelope.kind(), progress, nowNanos);
-        clock.heard(from, nowNanos);
-        if (envelope.kind() == Envelope.Kind.ENGINE) {
-            clock.reported(from, envelope.slowdown(), nowNanos);
+    @Override
+    protected State state() {
+        return sleep.isAsleep() || !speed.isSettled() ? State.WATCHING : State.IDLE;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return wakeAtNanos;
+    }
+
+    /** No event reports that other groups of the node have woken up or fallen asleep. */
+    @Override
+    protected long dueAt(long nowNanos) {
+        return loop.clock().nextSampleAt(nowNanos);
+    }
+
+    /** Wakes a leader that has work, and chooses the speed, which the frames of this poll must report. */
+    @Override
+    protected void beforeMessages(Ready<?> ready, long nowNanos) {
+        List<Entry> appended = ready.persist().entries();
+        if (sleep.isAsleep() && loop.isLeader() && !(appended.isEmpty() && loop.isIdle())) {
+            sleep.end(nowNanos);
+        }
+        if (isUrgent.getAsBoolean()) {
+            speed.speedUp(nowNanos);
+        }
+        long lastIndex = Math.max(
+                loop.log().tail().lastIndex(),
+                appended.isEmpty() ? 0 : appended.get(appended.size() - 1).index());
+        speed.choose(ready, lastIndex, stops.hasLeader(ready.progress()), nowNanos);
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        wakeAtNanos = sleep.afterPoll(progress, nowNanos);
+        if (sleep.isAsleep()) {
+            loop.log().tail().release();
         }
     }
 
-    /** Returns whether further frames of the engine with the same slowdown need only {@link #onLeaderFrame}. */
-    public boolean hasNoted(PeerId peer) {
-        return !sleep.isAsleep() && clock.isPresent(peer);
+    @Override
+    protected boolean handles(Envelope.Kind kind) {
+        return kind == Envelope.Kind.SLEEP || kind == Envelope.Kind.ASLEEP || kind == Envelope.Kind.WAKE;
     }
 
-    public void onLeaderFrame(long nowNanos) {
-        sleep.heardLeader(nowNanos);
+    @Override
+    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+        Progress progress = loop.progress();
+        if (envelope.kind() == Envelope.Kind.SLEEP) {
+            boolean isIdle = loop.isIdle() && stops.hasLeader(progress);
+            sleep.onRequest(from, logEnd(envelope), progress, loop.log().tail().lastIndex(), isIdle, nowNanos);
+        } else if (envelope.kind() == Envelope.Kind.ASLEEP) {
+            sleep.onAnswer(from, logEnd(envelope), progress);
+        } else if (StopNotices.isNotice(envelope)) {
+            onStopNotice(from, logEnd(envelope), progress, nowNanos);
+        }
     }
 
-    public void onSleepRequest(
-            PeerId from, LogEnd end, Progress progress, long lastIndex, boolean isIdle, long nowNanos) {
-        sleep.onRequest(from, end, progress, lastIndex, isIdle && stops.hasLeader(progress), nowNanos);
+    private static LogEnd logEnd(Envelope envelope) throws MalformedFrameException {
+        return Headers.parse(envelope.content(), LogEnd.parser()).header();
     }
 
-    public void onAsleep(PeerId from, LogEnd end, Progress progress) {
-        sleep.onAnswer(from, end, progress);
-    }
-
-    /** Returns whether the frame is for {@link #onStopNotice}. */
-    public static boolean isStopNotice(Envelope envelope) {
-        return StopNotices.isNotice(envelope);
-    }
-
-    /** Returns whether the sender counts as disconnected. */
-    public boolean onStopNotice(PeerId from, LogEnd notice, Progress progress, long nowNanos) {
-        boolean hasStopped = stops.receive(from, notice, progress);
-        if (hasStopped) {
-            onDisconnect(from, progress, nowNanos);
+    private void onStopNotice(PeerId from, LogEnd notice, Progress progress, long nowNanos) {
+        if (stops.receive(from, notice, progress)) {
+            loop.router().disconnected(from);
             if (notice.getEpoch() >= progress.epoch()) {
-                clock.electAtFullSpeed(nowNanos);
+                speed.electAtFullSpeed(nowNanos);
             }
         }
-        return hasStopped;
     }
 
-    public void onDisconnect(PeerId peer, Progress progress, long nowNanos) {
+    @Override
+    protected void onStart() {
+        speed.start(loop.context().host().nanoTime());
+    }
+
+    @Override
+    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
+        if (StopNotices.isNotice(envelope) || (isOtherStorage && envelope.kind().isAboutStorages())) {
+            return;
+        }
+        activate();
+        sleep.onFrame(from, envelope.kind(), loop.progress(), nowNanos);
+        speed.heard(from, nowNanos);
+        if (envelope.kind() == Envelope.Kind.ENGINE) {
+            speed.reported(from, envelope.slowdown(), nowNanos);
+        }
+        if (sleep.isAsleep() || !speed.isPresent(from)) {
+            // This frame was late, but the next one may not be.
+            loop.peers().recheck(from);
+        }
+    }
+
+    @Override
+    protected void onDisconnect(PeerId peer, long nowNanos) {
+        Progress progress = loop.progress();
         // The transport also reports the nodes of other groups.
         if (progress.membership().contains(peer) || progress.leader().equals(Optional.of(peer))) {
             sleep.onDisconnect(peer, progress, nowNanos);
-            clock.disconnected(peer, nowNanos);
+            speed.disconnected(peer, nowNanos);
         }
     }
 
-    /** Wakes a leader that has work. Call it before {@link #chooseSpeed}: its next frames must report the speed. */
-    public void wakeLeader(long nowNanos) {
-        sleep.end(nowNanos);
+    @Override
+    protected void onLeader(Progress before, Progress after) {
+        stops.onLeader(before, after);
     }
 
-    /**
-     * Chooses the speed after a poll, before its messages are sent.
-     *
-     * @param isUrgent whether the application waits for a change of the members
-     */
-    public void chooseSpeed(Ready<?> ready, long lastIndex, boolean isUrgent, long nowNanos) {
-        if (isUrgent) {
-            clock.speedUp(nowNanos);
+    @Override
+    protected void onStop(ConsensusException.Halted reason) {
+        speed.stop(loop.context().host().nanoTime());
+        if (loop.log().stored().isMember()) {
+            stops.stopped(loop.progress(), loop.lane().lane());
         }
-        clock.follow(ready, lastIndex, stops.hasLeader(ready.progress()), nowNanos);
-    }
-
-    /** Tells the members if this leader has stepped down. */
-    public void follow(Progress before, Progress after) {
-        stops.follow(before, after);
-    }
-
-    /** Falls asleep or wakes up at the end of a run. Returns when the loop must run again. */
-    public long settle(Progress progress, boolean isIdle, BooleanSupplier isMember, long nowNanos) {
-        long sleepAt = sleep.follow(progress, isIdle, isMember, nowNanos);
-        return Math.min(clock.wakeAt(), sleepAt);
     }
 }

@@ -6,6 +6,8 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.loop.EngineClock;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogEnd;
@@ -14,7 +16,6 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * Lets the replicas of an idle group sleep. They send nothing and need no timer, so one process can have thousands of
@@ -37,7 +38,9 @@ import java.util.function.BooleanSupplier;
 final class Sleep {
     private final PeerId self;
     private final FrameSender frames;
+    private final ReplicaLoop<?> loop;
     private final EngineClock clock;
+    private final ClockSpeed speed;
     private final long afterNanos;
     private final long electionTimeoutNanos;
     private long idleSince;
@@ -65,18 +68,14 @@ final class Sleep {
     /**
      * @param afterNanos how long a group must be idle; {@link Long#MAX_VALUE} if it must not sleep
      */
-    Sleep(
-            PeerId self,
-            FrameSender frames,
-            EngineClock clock,
-            long afterNanos,
-            long electionTimeoutNanos,
-            long nowNanos) {
-        this.self = self;
-        this.frames = frames;
-        this.clock = clock;
+    Sleep(ReplicaLoop<?> loop, ClockSpeed speed, long afterNanos, long nowNanos) {
+        this.loop = loop;
+        this.speed = speed;
         this.afterNanos = afterNanos;
-        this.electionTimeoutNanos = electionTimeoutNanos;
+        self = loop.context().self();
+        frames = loop.frames();
+        clock = loop.clock();
+        electionTimeoutNanos = loop.setup().timeoutNanos();
         idleSince = nowNanos;
         leaderHeardAt = clock.time(nowNanos);
     }
@@ -95,7 +94,8 @@ final class Sleep {
         if (isAsleep) {
             isAsleep = false;
             idleSince = nowNanos;
-            clock.start(nowNanos);
+            speed.start(nowNanos);
+            loop.activateAll();
             answersUntil = Long.MAX_VALUE;
             repeatAt = Long.MAX_VALUE;
             missing.clear();
@@ -149,7 +149,9 @@ final class Sleep {
 
     private void begin(long nowNanos) {
         isAsleep = true;
-        clock.stop(nowNanos);
+        speed.stop(nowNanos);
+        loop.peers().recheckAll();
+        loop.activateAll();
     }
 
     /** Wakes up when a connection has ended. The peer may be the leader, or this leader may have lost its majority. */
@@ -177,7 +179,7 @@ final class Sleep {
     }
 
     /** Records a message of the leader's engine. */
-    void heardLeader(long nowNanos) {
+    private void heardLeader(long nowNanos) {
         leaderHeardAt = clock.time(nowNanos);
         isLeaderHeardAfterRefusal = true;
     }
@@ -193,14 +195,8 @@ final class Sleep {
         };
     }
 
-    /**
-     * Follows the engine after a poll. A leader sends the members to sleep if it is time. Returns when to call this
-     * method again.
-     *
-     * @param isIdle whether this replica has no work and its whole log is committed
-     * @param isMember whether this replica is a member, as far as it knows
-     */
-    long follow(Progress progress, boolean isIdle, BooleanSupplier isMember, long nowNanos) {
+    /** Lets a leader send the members to sleep if it is time. Returns when to call this method again. */
+    long afterPoll(Progress progress, long nowNanos) {
         if (afterNanos == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
@@ -208,8 +204,13 @@ final class Sleep {
             leader = progress.leader();
             leaderHeardAt = clock.time(nowNanos);
         }
-        if (!isIdle || progress.commitIndex() > commitIndex) {
-            commitIndex = progress.commitIndex();
+        if (leader.isPresent()) {
+            leaderHeardAt = Math.max(leaderHeardAt, loop.peers().heardAt(leader.get()));
+        }
+        idleSince = Math.max(idleSince, loop.busyAtNanos());
+        boolean hasCommitted = progress.commitIndex() > commitIndex;
+        commitIndex = progress.commitIndex();
+        if (!loop.isIdle() || (isAsleep && hasCommitted)) {
             if (isAsleep) {
                 end(nowNanos);
                 wakeLeader(progress);
@@ -228,7 +229,7 @@ final class Sleep {
         }
         return switch (progress.role()) {
             case LEADER -> idleSince + afterNanos;
-            case LEARNER, WITNESS -> isMember.getAsBoolean() ? wakeOthers(progress, nowNanos) : Long.MAX_VALUE;
+            case LEARNER, WITNESS -> loop.current().isMember() ? wakeOthers(progress, nowNanos) : Long.MAX_VALUE;
             case FOLLOWER -> wakeSilentLeader(progress, nowNanos);
             case CANDIDATE -> Long.MAX_VALUE;
         };

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Tells the other members when this replica halts, closes, or steps down without a successor. Its connections stay open,
- * so they would otherwise wait for an election timeout, which can be a minute on a slow {@link EngineClock}.
+ * so they would otherwise wait for an election timeout, which can be a minute on a slow clock.
  *
  * <p>A notice is a WAKE with content, which every build accepts. The receiver treats it like the end of a connection: as
  * a hint, which shortens no lease. It names the last epoch that the sender has led. No replica leads an epoch twice, so a
@@ -45,7 +45,7 @@ final class StopNotices {
     }
 
     /** Sends a notice if this leader has stepped down and knows no later epoch. */
-    void follow(Progress before, Progress after) {
+    void onLeader(Progress before, Progress after) {
         if (after.role() == Role.LEADER) {
             ledEpoch = after.epoch();
         } else if (before.role() == Role.LEADER && before.epoch() == after.epoch()) {

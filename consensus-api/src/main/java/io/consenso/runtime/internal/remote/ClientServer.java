@@ -12,11 +12,11 @@ import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.core.loop.ProposalBatcher;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.RemoteSessions;
-import io.consenso.runtime.internal.loop.ProposalBatcher;
-import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.snapshot.SnapshotServer;
@@ -205,11 +205,11 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     private boolean leads() {
-        return loop.progress().role() == Role.LEADER;
+        return loop.end().progress().role() == Role.LEADER;
     }
 
     private boolean acceptsCommands() {
-        return leads() && loop.spaceRefusal().isEmpty();
+        return leads() && replica.spaceRefusal().isEmpty();
     }
 
     private ClientReply.Builder location() {
@@ -217,7 +217,7 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     private ClientReply.Builder location(List<Long> missing) {
-        Progress progress = loop.progress();
+        Progress progress = loop.end().progress();
         Location.Builder location = Location.newBuilder()
                 .setSelf(context.self().value())
                 .setAwaited(AwaitedCalls.newBuilder().addAllMissing(missing))
@@ -226,10 +226,10 @@ public final class ClientServer implements Transport.Receiver {
                 .setForwards(true)
                 .setKnowsLeader(progress.leader().isPresent())
                 .setApplicationVersion(replica.version().application())
-                .setNoSpace(loop.spaceRefusal().orElse(""))
+                .setNoSpace(replica.spaceRefusal().orElse(""))
                 .setReady(replica.health().isReady())
                 .setHasState(progress.role() != Role.WITNESS
-                        && loop.fault().isEmpty()
+                        && loop.end().fault().isEmpty()
                         && context.identity().get().isPresent());
         for (PeerId member : progress.membership().members().keySet()) {
             context.transport().addressOf(member).ifPresent(address -> location.putAddresses(member.value(), address));

@@ -3,8 +3,8 @@
 package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.Admission;
-import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Format;

@@ -8,7 +8,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.MemberChannel;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -41,6 +41,7 @@ public final class MemberCalls implements Transport.Receiver {
 
     private final ReplicaContext context;
     private final ReplicaLoop<?> loop;
+    private final ServedReplica replica;
     private final AdminCalls admin;
     private final MemberChannel channel;
     private final IncomingCalls incoming;
@@ -70,9 +71,10 @@ public final class MemberCalls implements Transport.Receiver {
     public MemberCalls(ReplicaContext context, ServedReplica replica, ReplicaLoop<?> loop) {
         this.context = context;
         this.loop = loop;
+        this.replica = replica;
         admin = new AdminCalls(context, replica);
         channel = new MemberChannel(context);
-        incoming = new IncomingCalls(context, channel, admin, loop::progress);
+        incoming = new IncomingCalls(context, channel, admin, loop.end()::progress);
         lane = context.host().lightLane(context.name() + "-calls");
     }
 
@@ -133,7 +135,7 @@ public final class MemberCalls implements Transport.Receiver {
     }
 
     private Optional<PeerId> target(Call call) {
-        return call.member.or(() -> loop.progress().leader());
+        return call.member.or(() -> loop.end().progress().leader());
     }
 
     /** Looks for the member that will execute the request. */
@@ -153,14 +155,14 @@ public final class MemberCalls implements Transport.Receiver {
 
     /** An older leader cannot be asked, but any replica confirms a hand-over to the leader that it knows. */
     private boolean isAlreadyDone(Call call, PeerId leader) {
-        return loop.isOld(leader) && call.frame.getRequest().getTransferTo().equals(leader.value());
+        return replica.isOld(leader) && call.frame.getRequest().getTransferTo().equals(leader.value());
     }
 
     private Optional<ConsensusException> refusal(Call call, Optional<PeerId> target) {
-        Optional<PeerId> leader = loop.progress().leader();
-        if (target.isEmpty() && loop.fault().isPresent()) {
-            return loop.fault().map(context::haltedFault);
-        } else if (target.filter(loop::isOld).isPresent()) {
+        Optional<PeerId> leader = loop.end().progress().leader();
+        if (target.isEmpty() && loop.end().fault().isPresent()) {
+            return loop.end().fault().map(context::haltedFault);
+        } else if (target.filter(replica::isOld).isPresent()) {
             return Optional.of(new ConsensusException.NotLeader(
                     context.self() + " cannot forward the call, because " + target.get()
                             + " has an older build or libraryVersion; make the call on " + target.get(),
@@ -188,12 +190,13 @@ public final class MemberCalls implements Transport.Receiver {
 
     /** Any progress shows that the obstacle has ended, long before the notices are missed. */
     private void onUndeliverable(PeerId from, String reason) {
-        Progress before = loop.progress();
+        Progress before = loop.end().progress();
         HealthProblems.Kind kind = before.leader().equals(Optional.of(from))
                 ? HealthProblems.Kind.ENTRIES_DO_NOT_ARRIVE
                 : HealthProblems.Kind.PEER_CANNOT_SEND;
         long commitIndex = before.commitIndex();
-        if (context.problems().report(kind, from, reason, () -> loop.progress().commitIndex() == commitIndex)) {
+        if (context.problems()
+                .report(kind, from, reason, () -> loop.end().progress().commitIndex() == commitIndex)) {
             LOG.warn("{}: {}", context.name(), ForeignText.line(reason));
         }
     }

@@ -6,6 +6,7 @@ import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.engine.LostEntry;
 import io.consenso.engine.LostEntry.Report;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.proto.EntryQuestion;
 import io.consenso.runtime.proto.EntryReport;
 import io.consenso.spi.Log;
@@ -37,7 +38,8 @@ final class EntrySearch {
     /** Limits the reads in one run of the loop. */
     private static final int READS_MAX = 64;
 
-    private final Repair.Parts parts;
+    private final ReplicaLoop<?> loop;
+    private final StoredDamage damage;
     private final LogView log;
     private final Map<PeerId, Report> reports = new TreeMap<>();
     private Optional<EntryQuestion> question = Optional.empty();
@@ -48,14 +50,15 @@ final class EntrySearch {
     /** The epochs between this index and that entry are lost. */
     private long before = Long.MAX_VALUE;
 
-    EntrySearch(Repair.Parts parts) {
-        this.parts = parts;
-        log = parts.log().tail();
+    EntrySearch(ReplicaLoop<?> loop, StoredDamage damage) {
+        this.loop = loop;
+        this.damage = damage;
+        log = loop.log().tail();
     }
 
     /** Returns the question about the last damaged entry, if {@link #prepare} has found it. */
     Optional<EntryQuestion> question() {
-        return question.filter(asked -> asked.getIndex() == parts.damage().lastEntry());
+        return question.filter(asked -> asked.getIndex() == damage.lastEntry());
     }
 
     /**
@@ -63,7 +66,7 @@ final class EntrySearch {
      * do; otherwise call it again.
      */
     boolean prepare() {
-        StoredDamage damage = parts.damage();
+
         for (int reads = 0; reads < READS_MAX; reads++) {
             long last = damage.lastEntry();
             if (last <= log.floor().index() || question().isPresent()) {
@@ -98,7 +101,7 @@ final class EntrySearch {
     private void ask(long index) {
         reports.clear();
         question = Optional.of(EntryQuestion.newBuilder()
-                .setId(parts.replica().host().random().nextLong())
+                .setId(loop.context().host().random().nextLong())
                 .setIndex(index)
                 .setIntactIndex(before)
                 .build());
@@ -123,19 +126,19 @@ final class EntrySearch {
         }
         EntryQuestion asked = question().orElseThrow();
         LostEntry lost = new LostEntry(
-                parts.replica().self(),
-                parts.log().stored().engine(),
+                loop.context().self(),
+                loop.log().stored().engine(),
                 log,
                 asked.getIndex(),
                 asked.getIntactIndex(),
                 List.copyOf(reports.values()));
-        Log.Batch change = parts.protocol().replace(lost);
+        Log.Batch change = loop.setup().engine().replace(lost);
         if (change.isEmpty()) {
             lost.reports().forEach(report -> learnEpoch(lost, report));
         } else {
             question = Optional.empty();
             if (!change.entries().isEmpty()) {
-                parts.damage().foundIntact(lost.index());
+                damage.foundIntact(lost.index());
             }
         }
         return change;
@@ -151,8 +154,9 @@ final class EntrySearch {
             return;
         }
         LogPosition floor = new LogPosition(index, report.epochAt(index).getAsLong());
-        if (lost.agreesAt(report, index + 1) || succeeds(() -> parts.protocol().repair(log, floor))) {
-            parts.damage().learn(floor);
+        if (lost.agreesAt(report, index + 1)
+                || succeeds(() -> loop.setup().engine().repair(log, floor))) {
+            damage.learn(floor);
         }
     }
 }

@@ -8,13 +8,12 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
-import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
-import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.core.log.FrameSender;
-import io.consenso.runtime.internal.core.log.ReplicaLog;
-import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.core.loop.IdleEngine;
+import io.consenso.runtime.internal.core.loop.LoopLane.Place;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.snapshot.SnapshotDemand;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
@@ -48,7 +47,9 @@ public final class Repair<M> extends IdleEngine<M> {
     private static final int QUESTIONS_PER_ELECTION_TIMEOUT = 4;
     private static final int QUESTIONS_BEFORE_WARNING = 40;
 
-    private final Parts parts;
+    private final ReplicaLoop<?> loop;
+    private final StoredDamage damage;
+    private final SnapshotDemand demand;
     private final StoredDamage.Peers peers;
     private final EntrySearch entries;
     private final SnapshotSearch search;
@@ -67,38 +68,21 @@ public final class Repair<M> extends IdleEngine<M> {
     private volatile boolean isApplyPaused;
     private volatile String step = "waits for its state machine and its disk";
 
-    /**
-     * What a repair works with.
-     *
-     * @param wake runs the loop
-     */
-    public record Parts(
-            ReplicaContext replica,
-            EngineFactory<?> protocol,
-            StoredDamage damage,
-            ReplicaLog log,
-            ApplyLane apply,
-            SnapshotDemand demand,
-            FrameSender frames,
-            Runnable wake) {}
-
-    /**
-     * @param before the last state of the protocol
-     */
-    public Repair(Parts parts, StoredDamage.Peers peers, Progress before) {
-        super(before);
-        this.parts = parts;
+    Repair(ReplicaLoop<?> loop, StoredDamage damage, SnapshotDemand demand, StoredDamage.Peers peers) {
+        super(loop.progress());
+        this.loop = loop;
+        this.damage = damage;
+        this.demand = demand;
         this.peers = peers;
-        this.before = before;
-        entries = new EntrySearch(parts);
-        search = new SnapshotSearch(parts.replica(), parts.frames(), entries, peers.withData());
-        cause = parts.damage().cause();
-        retryNanos = parts.protocol().electionTimeout().toNanos() / QUESTIONS_PER_ELECTION_TIMEOUT;
+        before = loop.progress();
+        entries = new EntrySearch(loop, damage);
+        search = new SnapshotSearch(loop.context(), loop.frames(), entries, peers.withData());
+        cause = damage.cause();
+        retryNanos = loop.setup().engine().electionTimeout().toNanos() / QUESTIONS_PER_ELECTION_TIMEOUT;
         LOG.warn(
                 "{}: repairs damaged data, and takes no part in its group meanwhile: {}",
-                parts.replica().name(),
+                loop.context().name(),
                 cause);
-        parts.apply().pause();
     }
 
     /** Returns what is damaged, and what the replica does about it. Any thread. */
@@ -109,13 +93,13 @@ public final class Repair<M> extends IdleEngine<M> {
     /** Returns whether the repair can go on after a read of the log has failed, because it can replace that entry, too. */
     public boolean coversNewDamage() {
         entries.restart();
-        long applied = parts.apply().appliedIndex();
-        return parts.damage().needsPeer(applied) && parts.damage().isRepairable(applied, peers);
+        long applied = loop.apply().appliedIndex();
+        return damage.needsPeer(applied) && damage.isRepairable(applied, peers);
     }
 
     /** Returns whether an engine can start. */
     public boolean isFinished() {
-        return isFinished && parts.log().isWritten();
+        return isFinished && loop.log().isWritten();
     }
 
     /** Returns the snapshot of the applied state with which the engine starts; empty if it applies the whole log. */
@@ -152,19 +136,19 @@ public final class Repair<M> extends IdleEngine<M> {
         if (!isPolled) {
             // Not in the constructor, which may run before the loop is complete.
             isPolled = true;
-            parts.apply().afterCurrentWork(() -> {
+            loop.apply().afterCurrentWork(() -> {
                 isApplyPaused = true;
-                parts.wake().run();
+                loop.lane().wake(Place.APART);
             });
         }
         isFinished = false;
-        Log.Batch change = isApplyPaused && parts.log().isWritten() ? advance() : Log.Batch.EMPTY;
+        Log.Batch change = isApplyPaused && loop.log().isWritten() ? advance() : Log.Batch.EMPTY;
         batches += change.isEmpty() ? 0 : 1;
         Progress progress = new Progress(
                 before.role() == Role.LEADER || before.role() == Role.CANDIDATE ? Role.FOLLOWER : before.role(),
                 before.epoch(),
                 Optional.empty(),
-                Math.max(before.commitIndex(), parts.apply().appliedIndex()),
+                Math.max(before.commitIndex(), loop.apply().appliedIndex()),
                 peers.members(),
                 List.of(),
                 List.of(),
@@ -176,22 +160,22 @@ public final class Repair<M> extends IdleEngine<M> {
     }
 
     private Log.Batch advance() {
-        LogPosition applied = parts.apply().applied();
-        boolean needsPeer = parts.damage().needsPeer(applied.index());
-        long needed = parts.damage().neededOfPeer(applied.index());
-        snapshot = parts.demand().covering(0);
+        LogPosition applied = loop.apply().applied();
+        boolean needsPeer = damage.needsPeer(applied.index());
+        long needed = damage.neededOfPeer(applied.index());
+        snapshot = demand.covering(0);
         long stored = snapshot.map(SnapshotMeta::index).orElse(0L);
         fetch = needsPeer ? search.found(needed).map(offer -> lowered(offer, needed)) : Optional.empty();
         if (needsPeer) {
             return seek(needed, applied.index());
         } else if (stored < applied.index()) {
             step = "takes a snapshot";
-            parts.demand().take();
+            demand.take();
         } else if (stored > applied.index()) {
             step = "restores a snapshot";
-        } else if (parts.log().tail().floor().index() < stored) {
+        } else if (loop.log().tail().floor().index() < stored) {
             step = "compacts its log";
-            return parts.protocol().repair(parts.damage().withLearnedEpoch(), applied);
+            return loop.setup().engine().repair(damage.withLearnedEpoch(), applied);
         } else {
             isFinished = true;
         }
@@ -200,22 +184,22 @@ public final class Repair<M> extends IdleEngine<M> {
 
     /** A witness must not know more than the members with data. It needs only the members at its floor, if they are the same. */
     private Progress.Fetch lowered(Progress.Fetch offer, long needed) {
-        LogPosition floor = parts.log().tail().floor();
+        LogPosition floor = loop.log().tail().floor();
         Membership members = offer.meta().membership();
-        return !parts.log().stored().kind().hasState() && needed == floor.index() && members.index() <= needed
+        return !loop.log().stored().kind().hasState() && needed == floor.index() && members.index() <= needed
                 ? new Progress.Fetch(offer.from(), new SnapshotMeta(needed, floor.epoch(), members))
                 : offer;
     }
 
     private Log.Batch seek(long needed, long applied) {
-        if (!parts.damage().isRepairable(applied, peers)) {
-            throw new UncheckedIOException(parts.damage().beyondRepair());
+        if (!damage.isRepairable(applied, peers)) {
+            throw new UncheckedIOException(damage.beyondRepair());
         }
         step = search.describe(needed);
-        if (fetch.isEmpty() && search.isRefused() && applied < parts.damage().neededIndex()) {
+        if (fetch.isEmpty() && search.isRefused() && applied < damage.neededIndex()) {
             if (entries.prepare()) {
                 askAtNanos = nowNanos;
-                parts.wake().run();
+                loop.lane().wake(Place.APART);
                 return Log.Batch.EMPTY;
             }
             Log.Batch change = entries.decide();
@@ -229,9 +213,9 @@ public final class Repair<M> extends IdleEngine<M> {
         }
         if (fetch.isEmpty() && nowNanos >= askAtNanos) {
             askAtNanos = nowNanos + retryNanos;
-            search.askNext(needed, parts.damage().committed(before.commitIndex()), nowNanos);
+            search.askNext(needed, damage.committed(before.commitIndex()), nowNanos);
             if (++questions == QUESTIONS_BEFORE_WARNING) {
-                LOG.warn("{}: still {}", parts.replica().name(), describe());
+                LOG.warn("{}: still {}", loop.context().name(), describe());
             }
         }
         return Log.Batch.EMPTY;

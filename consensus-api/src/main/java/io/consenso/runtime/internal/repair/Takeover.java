@@ -6,6 +6,7 @@ import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.spi.Log;
 import java.util.List;
 

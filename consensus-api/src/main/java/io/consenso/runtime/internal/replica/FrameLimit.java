@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 
 /**
  * Checks that the transport can carry all frames of a replica. A frame that is too long would be sent repeatedly but

@@ -17,16 +17,22 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     Health withoutAdvice() {
-        Optional<String> end =
-                parts.isClosed() ? Optional.of("closed") : parts.loop.fault().map(HealthCheck::describe);
+        Optional<String> end = parts.isClosed()
+                ? Optional.of("closed")
+                : parts.loop.end().fault().map(HealthCheck::describe);
         return new Health(end.isEmpty(), end.or(this::problem));
     }
 
     private String withAdvice(String problem) {
-        boolean isCutOff = !parts.loop.engine().isMember()
-                || parts.loop.progress().leader().isEmpty();
-        Optional<String> given =
-                advice.get().or(() -> parts.loop.engine().storageAdvice().filter(text -> isCutOff));
+        boolean isCutOff = !parts.loop.current().isMember()
+                || parts.loop.end().progress().leader().isEmpty();
+        Optional<String> given = advice.get()
+                .or(() -> parts.features
+                        .bootstrap
+                        .formation()
+                        .mismatches()
+                        .advice()
+                        .filter(text -> isCutOff));
         return joined(joined(given, context.problems().explanations()), ofFeatures())
                 .map(text -> problem + "; " + text)
                 .orElse(problem);
@@ -39,8 +45,8 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
 
     private Optional<String> ofFeatures() {
         return joined(
-                parts.apply.features().time().advice().text(),
-                parts.apply.features().consumers().advice());
+                parts.features.clocks.advice().text(),
+                parts.features.effects.consumers().advice());
     }
 
     private static Optional<String> joined(Optional<String> first, Optional<String> second) {
@@ -58,15 +64,15 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     Optional<String> damage() {
         return parts.isClosed()
                 ? Optional.empty()
-                : parts.loop
-                        .engine()
-                        .repair()
+                : parts.features
+                        .repairs
+                        .describe()
                         .or(() -> parts.snapshots.store().damage().map(Storage.Damage::cause));
     }
 
     private Optional<String> problem() {
-        Optional<String> repair = parts.loop.engine().repair();
-        Optional<String> difference = parts.apply.features().outcomes().trust().problem();
+        Optional<String> repair = parts.features.repairs.describe();
+        Optional<String> difference = parts.features.guard.problem();
         long longAgo = context.host().nanoTime() - ReplicaContext.HANGING_NANOS;
         if (context.node().log().isWritingSince(longAgo)) {
             return Optional.of("the disk hangs");
@@ -76,14 +82,15 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
             return repair;
         } else if (difference.isPresent()) {
             return difference;
-        } else if (!parts.loop.engine().isMember()) {
+        } else if (!parts.loop.current().isMember()) {
             return Optional.of("not a member of the group");
-        } else if (parts.loop.progress().leader().isEmpty()) {
+        } else if (parts.loop.end().progress().leader().isEmpty()) {
             return Optional.of("no leader is known");
         } else if (context.node().log().space().isFull()) {
             return Optional.of("the disk is nearly full");
         }
         return parts.loop
+                .end()
                 .progress()
                 .fetch()
                 .map(fetch -> "fetches a snapshot from " + fetch.from())
@@ -92,7 +99,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private Optional<String> lag() {
-        return parts.loop.hasCaughtUp(parts.apply.appliedIndex())
+        return parts.features.catchUp.isReachedBy(parts.apply.appliedIndex())
                 ? Optional.empty()
                 : Optional.of("catches up with the leader");
     }

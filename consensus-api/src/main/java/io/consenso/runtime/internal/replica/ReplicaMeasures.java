@@ -40,16 +40,16 @@ final class ReplicaMeasures extends ReplicaFigures {
                         .orElse(0L)
                         .doubleValue();
             case CONSUMER_LAG ->
-                (double) parts.apply.features().consumers().positions().lag();
+                (double) parts.features.effects.consumers().positions().lag();
             case REJECTIONS -> counts.rejections().doubleValue();
             case REFUSALS -> counts.refusals().doubleValue();
-            case TIMERS -> (double) parts.apply.features().time().timers().count();
+            case TIMERS -> (double) parts.features.effects.timers().timers().count();
             case TIMER_FAILURES ->
-                (double) parts.apply.features().time().failures().count();
+                (double) parts.features.effects.timers().failures().count();
             case FEED_BYTES ->
-                parts.apply.features().feed().map(Feed::bytes).orElse(0L).doubleValue();
+                parts.features.effects.feed().map(Feed::bytes).orElse(0L).doubleValue();
             case FEED_OLDEST_SECONDS ->
-                parts.apply.features().feed().map(Feed::oldestAgeMillis).orElse(0L) / 1e3;
+                parts.features.effects.feed().map(Feed::oldestAgeMillis).orElse(0L) / 1e3;
             default -> Double.NaN;
         };
     }

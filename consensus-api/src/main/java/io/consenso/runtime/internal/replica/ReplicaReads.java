@@ -12,12 +12,13 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.StateView;
 import io.consenso.WaitingTimer;
-import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.MemberKind;
 import io.consenso.runtime.internal.core.request.HistoryQuery;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
+import io.consenso.runtime.internal.effects.StateEffects;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -41,7 +42,7 @@ final class ReplicaReads {
     private final LocalRequests requests;
     private final VirtualCallers virtualCallers;
     private final ApplyLane apply;
-    private final Optional<Subscriptions> subscriptions;
+    private final StateEffects effects;
     private final Supplier<Optional<PeerId>> leader;
 
     ReplicaReads(ReplicaContext context, MemberKind kind, ReplicaAssembly parts, Supplier<Optional<PeerId>> leader) {
@@ -50,7 +51,7 @@ final class ReplicaReads {
         requests = parts.requests;
         virtualCallers = parts.virtualCallers;
         apply = parts.apply;
-        subscriptions = parts.subscriptions;
+        effects = parts.features.effects;
         this.leader = leader;
     }
 
@@ -118,7 +119,7 @@ final class ReplicaReads {
     }
 
     <T> CompletableFuture<T> read(ReadMode mode, Function<StateView, T> function) {
-        if (kind.hasState() && !apply.features().hasViews()) {
+        if (kind.hasState() && apply.views().isEmpty()) {
             return CompletableFuture.failedFuture(
                     new ConsensusException.NotSupported("the state machine is no ViewableState"));
         }
@@ -132,23 +133,22 @@ final class ReplicaReads {
 
     CompletableFuture<List<WaitingTimer>> timers(String prefix, @Nullable String after) {
         AtomicReference<List<WaitingTimer>> page = new AtomicReference<>(List.of());
-        Runnable list = () -> page.set(apply.features().time().timers().page(prefix, after));
+        Runnable list = () -> page.set(effects.timers().timers().page(prefix, after));
         return MappedFuture.of(query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null, list), passed -> page.get());
     }
 
     Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
-        return subscriptions.map(open -> open.from(from)).orElseGet(() -> Subscriptions.failing(noFeed()));
+        return effects.subscriptions().map(open -> open.from(from)).orElseGet(() -> Subscriptions.failing(noFeed()));
     }
 
     CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
-        return apply.features()
-                .feed()
+        return effects.feed()
                 .map(feed -> feed.read(from, bytesMax, untilNanos))
                 .orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
     }
 
     CompletableFuture<EventPosition> feedEnd(Supplier<GroupPosition> position) {
-        return apply.features().feed().isEmpty()
+        return effects.feed().isEmpty()
                 ? CompletableFuture.failedFuture(noFeed())
                 : MappedFuture.of(
                         query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null),

@@ -25,15 +25,16 @@ import io.consenso.Version;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.Progress;
 import io.consenso.internal.metrics.ReplicaFigures;
-import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.feed.FeedPage;
-import io.consenso.runtime.internal.loop.ReplicaLoop;
-import io.consenso.runtime.internal.member.LongIds;
-import io.consenso.runtime.internal.member.StorageReplacement;
+import io.consenso.runtime.internal.membership.LongIds;
+import io.consenso.runtime.internal.membership.StorageReplacement;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.proto.CheckReply;
@@ -66,7 +67,7 @@ public final class RunningReplica implements ServedReplica {
     private final ReplicaLoop<?> loop;
     private final HealthCheck health;
     private final ReplicaReads reads;
-    private final CheckCalls checks;
+    private final Features features;
     private final ReplicaFigures figures;
     private final Supplier<Optional<PeerId>> leader;
     private volatile Optional<String> advice = Optional.empty();
@@ -81,9 +82,9 @@ public final class RunningReplica implements ServedReplica {
         apply = parts.apply;
         loop = parts.loop;
         health = new HealthCheck(context, parts, () -> advice);
-        leader = () -> parts.loop.progress().leader();
+        leader = () -> parts.loop.end().progress().leader();
         reads = new ReplicaReads(context, setup.kind(), parts, leader);
-        checks = new CheckCalls(context, setup.kind(), parts);
+        features = parts.features;
         figures = new ReplicaMeasures(parts, replication.state());
         parts.start(this);
     }
@@ -100,7 +101,7 @@ public final class RunningReplica implements ServedReplica {
                 throw new ConsensusException.TooLarge("a command of " + command.length() + " bytes, at most "
                         + context.options().commandBytesMax() + " are accepted");
             }
-            loop.spaceRefusal().ifPresent(reason -> {
+            spaceRefusal().ifPresent(reason -> {
                 throw new ConsensusException.NoSpace(reason);
             });
             if (parts.admission.isPresent()) {
@@ -137,12 +138,12 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public Version version() {
-        return apply.features().migrations().inEffect();
+        return features.migrations.inEffect();
     }
 
     @Override
     public Optional<MigrationStatus> migration() {
-        return apply.features().migrations().status();
+        return features.migrations.status();
     }
 
     @Override
@@ -170,18 +171,18 @@ public final class RunningReplica implements ServedReplica {
     public void consume(String name, FeedHandler<Bytes> handler) {
         if (setup.kind().hasState()) {
             Surroundings.runOnPlatformThread(
-                    context.host(), () -> apply.features().consumers().add(name, handler));
+                    context.host(), () -> features.effects.consumers().add(name, handler));
         }
     }
 
     @Override
     public List<ConsumerReport> consumers() {
-        return apply.features().consumers().positions().reports();
+        return features.effects.consumers().positions().reports();
     }
 
     @Override
     public CompletableFuture<String> removeConsumer(String name) {
-        return apply.features().consumers().remove(name);
+        return features.effects.consumers().remove(name);
     }
 
     @Override
@@ -196,22 +197,22 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public List<Divergence> divergences() {
-        return loop.comparison().known();
+        return features.digests.known();
     }
 
     @Override
     public Optional<String> difference() {
-        return parts.apply.features().outcomes().trust().problem();
+        return features.guard.problem();
     }
 
     @Override
     public CompletableFuture<Long> check() {
-        return checks.begin();
+        return features.checks.begin();
     }
 
     @Override
     public CheckReply checked(long index) {
-        return checks.outcome(index);
+        return features.checks.outcome(index);
     }
 
     public void batch(Runnable action) {
@@ -220,28 +221,32 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<SnapshotMeta> checkpoint() {
-        return parts.checkpoint();
+        return parts.snapshots.checkpoint();
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(PeerId to) {
-        CompletableFuture<Void> future = new CompletableFuture<>();
-        try {
-            loop.transferLeadership(to, future, deadline());
-        } catch (ConsensusException refused) {
-            future.completeExceptionally(refused);
-        }
-        return future;
+        return features.transfer.request(to);
+    }
+
+    @Override
+    public Optional<String> spaceRefusal() {
+        return loop.holds().isHeld(Holds.Scope.ADMISSION) ? features.space.refusal() : Optional.empty();
+    }
+
+    @Override
+    public boolean isOld(PeerId peer) {
+        return features.tolerance.isOld(peer);
     }
 
     @Override
     public CompletableFuture<Membership> changeMembership(Membership requested, boolean isForced) {
-        return loop.changeMembership(requested, Optional.empty(), isForced);
+        return features.members.change(requested, Optional.empty(), isForced);
     }
 
     @Override
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
-        return new StorageReplacement(loop::changeMembership, peer).begin(status().membership());
+        return new StorageReplacement(features.members::change, peer).begin(status().membership());
     }
 
     /** Executes an administrative request on the leader. */
@@ -255,7 +260,7 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public Status status() {
-        Progress progress = loop.progress();
+        Progress progress = loop.end().progress();
         return new Status(
                 setup.engine().name(),
                 progress.role(),
@@ -271,11 +276,11 @@ public final class RunningReplica implements ServedReplica {
                 loop.router().framesDropped(),
                 parts.log.latency(),
                 apply.latency(),
-                loop.fault());
+                loop.end().fault());
     }
 
     public Standing standing() {
-        return loop.engine().standing();
+        return features.bootstrap.standing();
     }
 
     public boolean isWitness() {
@@ -300,7 +305,7 @@ public final class RunningReplica implements ServedReplica {
         LongIds.requireAllowed(context.options(), founders.voters());
         // Throws if the options do not suit the founders.
         setup.engine().describe(founders);
-        Surroundings.runOnPlatformThread(context.host(), () -> loop.engine().found(founders));
+        Surroundings.runOnPlatformThread(context.host(), () -> features.bootstrap.found(founders));
     }
 
     public void advise(Optional<String> text) {
@@ -314,7 +319,9 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public OptionalInt toleratedFailures() {
-        return loop.progress().role() == Role.LEADER ? OptionalInt.of(loop.toleratedFailures()) : OptionalInt.empty();
+        return loop.end().progress().role() == Role.LEADER
+                ? OptionalInt.of(features.tolerance.tolerated())
+                : OptionalInt.empty();
     }
 
     public int sessions() {
@@ -370,11 +377,11 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public void snapshotNeeded() {
-        loop.snapshotNeeded();
+        parts.snapshots.demand().storageAsks();
     }
 
     public void compactionAdvised(Storage.CompactionAdvice advice) {
-        loop.engine().compactionAdvised(advice);
+        parts.snapshots.compactionAdvised(advice);
     }
 
     private long deadline() {

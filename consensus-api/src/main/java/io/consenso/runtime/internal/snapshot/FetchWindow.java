@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.Bytes;
+import io.consenso.runtime.internal.core.loop.Inbox;
 import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  */
 public final class FetchWindow {
     static final int CHUNKS_MAX = 4;
-    public static final int CHUNK_BYTES_MIN = 4 << 10;
+    public static final int CHUNK_BYTES_MIN = Inbox.CHUNK_BYTES_MIN;
     private static final long QUEUE_NANOS = Duration.ofMillis(150).toNanos();
     private static final long TIMEOUT_NANOS_MIN = Duration.ofMillis(500).toNanos();
     private static final long TIMEOUT_NANOS_MAX = Duration.ofSeconds(30).toNanos();

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.node.Backoff;
 import java.time.Duration;
 import java.util.Optional;
@@ -71,7 +72,7 @@ public final class SnapshotTrigger {
     }
 
     /** Reports the members at the applied position. A replica that was started without founders takes its shift from them. */
-    public void follow(Membership members) {
+    public void onMembers(Membership members) {
         if (!hasFounders && members.isVoter(self)) {
             share = shareBefore(self, members.voters());
         }
@@ -81,15 +82,15 @@ public final class SnapshotTrigger {
         return (double) voters.headSet(self).size() / voters.size();
     }
 
-    public void applied(long index, int entryBytes) {
+    public void applied(long index, long logBytes) {
         appliedIndex = index;
-        appliedBytes += entryBytes;
+        appliedBytes = logBytes;
     }
 
-    /** Notes that the last entry changes no state, so that it alone causes no snapshot after the interval. */
-    public void disregardLast() {
-        if (appliedIndex - 1 <= marks.captured().index()) {
-            disregardedIndex = appliedIndex;
+    /** Notes that an entry changes no state, so that it alone causes no snapshot after the interval. */
+    public void disregard(long index) {
+        if (index - 1 <= marks.captured().index()) {
+            disregardedIndex = index;
         }
     }
 
@@ -98,12 +99,22 @@ public final class SnapshotTrigger {
         wantedIndex = Math.min(index, appliedIndex);
     }
 
-    /**
-     * Returns the size of all applied entries since the beginning of the log. Snapshots contain it for
-     * {@link #restored}.
-     */
-    public long bytes() {
-        return appliedBytes;
+    /** Lets the watch wait until the length of the log can make a snapshot due. Only time makes one due before. */
+    void aim(ApplyLane.Watch watch, long nowNanos) {
+        Extent from = marks.captured();
+        if (isRetry || isDue(nowNanos)) {
+            watch.from(0, 0);
+        } else if (appliedBytes - from.bytes() < distanceMin()) {
+            watch.from(Long.MAX_VALUE, from.bytes() + distanceMin());
+        } else {
+            watch.from(
+                    endOfInterval(options.snapshotEntries(), from.index()),
+                    endOfInterval(options.snapshotBytes(), from.bytes()));
+        }
+    }
+
+    private long endOfInterval(long interval, long from) {
+        return from + interval - (from + (long) (interval * share)) % interval;
     }
 
     /**

@@ -2,77 +2,274 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
+import io.consenso.ReplicatedState;
+import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.log.FrameSender;
-import io.consenso.runtime.internal.core.log.MemberKind;
+import io.consenso.runtime.internal.check.StateCheck;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StatePart;
+import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.divergence.DigestComparison;
+import io.consenso.runtime.internal.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.files.FileCheck;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Storage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
-/**
- * Stores, sends and fetches the snapshots of a replica.
- *
- * @param store contains the snapshots
- * @param writer writes snapshots of this replica to the store
- * @param server sends snapshots to peers
- * @param transfer fetches snapshots from peers
- * @param check looks after the files of a snapshot that is a directory
- */
-public record Snapshots(
-        IntactSnapshots store,
-        SnapshotWriter writer,
-        SnapshotServer server,
-        SnapshotTransfer transfer,
-        Optional<FileCheck> check) {
-    /** Connects the snapshots to the rest of the replica. */
-    public interface Events extends FileCheck.Events {
-        Progress progress();
+/** Takes, stores, sends, fetches and restores the snapshots of a replica. Connects the parts that do so. Thread-safe. */
+public final class Snapshots {
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
 
-        /** Returns false if the state has turned out to differ from the acknowledged one. Any thread. */
-        boolean mayReplaceSnapshot();
+    private final ReplicaLoop<?> loop;
+    private final ReplicaContext context;
+    private final ApplyLane apply;
+    private final IntactSnapshots store;
+    private final SnapshotWriter writer;
+    private final SnapshotServer server;
+    private final SnapshotTransfer transfer;
+    private final Optional<FileCheck> fileCheck;
+    private final StateCapture capture;
+    private final Installation installation;
+    private final Compaction compaction;
+    private final SnapshotDemand demand;
+    private final SnapshotExchange exchange;
+    private final Queue<CompletableFuture<SnapshotMeta>> checkpoints = new ConcurrentLinkedQueue<>();
+    private Consumer<String> stateDamaged = cause -> {};
+    private volatile boolean isClosed;
 
-        /** A snapshot was fetched and can be restored. */
-        void fetched(SnapshotStore.Stored snapshot);
-
-        void fetchFailed(Progress.Fetch fetch);
-    }
-
-    public static Snapshots of(
-            ReplicaContext context, MemberKind kind, IntactSnapshots store, FrameSender frames, Events events) {
+    public Snapshots(ReplicaLoop<?> loop, IntactSnapshots store, DigestComparison digests, StateCheck check) {
+        this.loop = loop;
+        this.store = store;
+        context = loop.context();
+        apply = loop.apply();
         Host host = context.host();
         Host.Lane writing = host.lane(context.name() + "-snapshot");
         Host.Lane transferring = host.lane(context.name() + "-transfer");
         int chunkBytesMax = (int) Math.min(
                 context.options().snapshotChunkBytes(),
                 FetchWindow.chunkBytesMax(context.node().budget()));
-        return new Snapshots(
+        DivergenceGuard guard = digests.outcomes().trust();
+        Sender sender = loop.frames()::sendToAnyStorage;
+        writer = new SnapshotWriter(context, store, writing, guard::mayTakeSnapshot);
+        server = new SnapshotServer(context, store, transferring, sender, loop.end()::progress, this::checkpoint);
+        transfer = new SnapshotTransfer(
+                context,
+                loop.setup().kind(),
                 store,
-                new SnapshotWriter(context, store, writing, events::mayReplaceSnapshot),
-                new SnapshotServer(
-                        context, store, transferring, frames::sendToAnyStorage, events::progress, events::replace),
-                new SnapshotTransfer(
-                        context,
-                        kind,
-                        store,
-                        writing,
-                        transferring,
-                        chunkBytesMax,
-                        frames::sendToAnyStorage,
-                        events::progress,
-                        events::fetched,
-                        events::fetchFailed),
-                store.directories().map(directories -> new FileCheck(directories, host, transferring, events)));
+                writing,
+                transferring,
+                chunkBytesMax,
+                sender,
+                loop.end()::progress,
+                this::onFetched,
+                this::onFetchFailed);
+        fileCheck = store.directories()
+                .map(directories -> new FileCheck(directories, host, transferring, new FromFileCheck()));
+        capture = new StateCapture(loop, this, digests.outcomes(), check);
+        installation = new Installation(loop, capture, check);
+        compaction = new Compaction(loop, this, guard);
+        demand = new SnapshotDemand(loop, store, this::request);
+        exchange = new SnapshotExchange(loop, this, compaction, digests);
+    }
+
+    public IntactSnapshots store() {
+        return store;
+    }
+
+    public SnapshotWriter writer() {
+        return writer;
+    }
+
+    public SnapshotServer server() {
+        return server;
+    }
+
+    public SnapshotTransfer transfer() {
+        return transfer;
+    }
+
+    public StatePart capture() {
+        return capture;
+    }
+
+    public SnapshotDemand demand() {
+        return demand;
+    }
+
+    public LoopTask exchange() {
+        return exchange;
+    }
+
+    /** Sets what learns that the files of the live state are damaged. Call it before the start. */
+    public void onStateDamaged(Consumer<String> handler) {
+        stateDamaged = handler;
+    }
+
+    /** Restores the snapshot on the starting thread, unless it is damaged, and opens a state in files. */
+    public void restoreAtStart(Optional<SnapshotStore.Stored> newest) throws IOException {
+        Optional<SnapshotMeta> restored = restoreUnlessDamaged(newest).map(SnapshotStore.Stored::meta);
+        if (store.live().isPresent()) {
+            store.live().get().ensureOpen();
+        }
+        if (restored.isPresent()) {
+            StoredState state = loop.log().stored();
+            long index = restored.get().index();
+            state.beginHistoryIfRestored(context, index);
+            if (state.isMember() && isMissingFromLog(index, loop.log().tail())) {
+                state.setCopiedAt(index);
+            }
+        }
+        loop.current().setRestored(restored);
+    }
+
+    /** Returns whether the log lacks the last entry of a snapshot, as it does if a crash has ended its installation. */
+    private static boolean isMissingFromLog(long snapshotIndex, LogTail tail) {
+        try {
+            return tail.epochAt(snapshotIndex).isEmpty();
+        } catch (UncheckedIOException damaged) {
+            // The entry exists, and a repair follows.
+            return false;
+        }
+    }
+
+    private Optional<SnapshotStore.Stored> restoreUnlessDamaged(Optional<SnapshotStore.Stored> snapshot)
+            throws IOException {
+        try {
+            if (snapshot.isPresent()) {
+                installation.restoreNow(snapshot.get(), false);
+            }
+            return snapshot;
+        } catch (DamagedSnapshotException e) {
+            return Optional.empty();
+        }
     }
 
     /** Starts the work in the background. */
     public void start() {
-        check.ifPresent(FileCheck::start);
+        fileCheck.ifPresent(FileCheck::start);
     }
 
+    /** Takes a snapshot, as soon as at least one entry is applied. */
+    public CompletableFuture<SnapshotMeta> checkpoint() {
+        CompletableFuture<SnapshotMeta> future = new CompletableFuture<>();
+        context.callbacks().failAfter(CHECKPOINT_TIMEOUT, future);
+        checkpoints.removeIf(CompletableFuture::isDone);
+        checkpoints.add(future);
+        request(future);
+        if (isClosed) {
+            failCheckpoints();
+        }
+        return future;
+    }
+
+    /** The apply lane cannot fail them while its callback closes the replica, and no timer is left after that. */
+    private void failCheckpoints() {
+        for (var future = checkpoints.poll(); future != null; future = checkpoints.poll()) {
+            if (!future.isDone()) {
+                context.callbacks().fail(future, ReplicaContext.closedFault());
+            }
+        }
+    }
+
+    private void request(CompletableFuture<SnapshotMeta> future) {
+        apply.afterCurrentWork(() -> capture.checkpoint(future));
+    }
+
+    void takeEarly(long index) {
+        apply.lane().defer(() -> capture.captureEarly(index));
+    }
+
+    /** Captures the state of a replica whose apply lane has begun to close. */
+    public void takeLast(LastSnapshot request) {
+        apply.lane().defer(() -> capture.captureLast(request));
+    }
+
+    /** Follows the advice of the storage as far as {@link Compaction} allows. */
+    public void compactionAdvised(Storage.CompactionAdvice advice) {
+        if (compaction.followsAdvice()) {
+            exchange.submit(() -> compaction.onAdvice(loop.engine(), advice));
+        }
+    }
+
+    /** Returns whether the next snapshot should wait, because a peer is fetching the one that it would replace. */
+    boolean isFetched() {
+        return !demand.isUrgent() && server.isFetched();
+    }
+
+    /** Writes a captured state, and then lets the engine compact the log. */
+    void write(
+            SnapshotMeta meta,
+            SnapshotTrigger.Kept kept,
+            SnapshotHeader header,
+            ReplicatedState.Snapshot state,
+            List<CompletableFuture<SnapshotMeta>> waiting) {
+        writer.write(
+                meta,
+                header,
+                state,
+                waiting,
+                written -> onWritten(written, kept),
+                durable -> apply.lane().execute(() -> capture.finished(durable)));
+    }
+
+    private void onWritten(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
+        Compaction.Taken taken = compaction.describe(meta, kept);
+        exchange.submit(() -> compaction.snapshotTaken(loop.engine(), loop.progress(), taken));
+        context.callbacks().tell(listener -> listener.onSnapshot(meta, false));
+    }
+
+    private void onFetched(SnapshotStore.Stored snapshot) {
+        apply.lane()
+                .execute(() -> installation.begin(snapshot, this::onInstalled, () -> exchange.submit(transfer::lost)));
+    }
+
+    private void onInstalled(SnapshotMeta meta) {
+        exchange.submit(() -> {
+            loop.current().setHandedToApply(Math.max(loop.current().handedToApply(), meta.index()));
+            transfer.restored();
+            loop.engine().snapshotInstalled(meta);
+        });
+        context.callbacks().tell(listener -> listener.onSnapshot(meta, true));
+    }
+
+    private void onFetchFailed(Progress.Fetch fetch) {
+        exchange.submit(() -> loop.engine().fetchFailed(fetch));
+    }
+
+    /** Ends the lanes, and fails the checkpoints. Call it after the apply lane has ended. */
     public void close() {
         server.close();
         transfer.close();
+        isClosed = true;
+        failCheckpoints();
+    }
+
+    private final class FromFileCheck implements FileCheck.Events {
+        @Override
+        public Future<?> replace() {
+            return checkpoint();
+        }
+
+        @Override
+        public void stateDamaged(String cause) {
+            stateDamaged.accept(cause);
+        }
     }
 }

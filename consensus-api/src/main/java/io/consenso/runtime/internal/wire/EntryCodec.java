@@ -51,7 +51,12 @@ public final class EntryCodec {
             List<CommandBlock> blocks,
             Bytes seal,
             @Nullable LeaseStamp lease,
-            List<ConsumerChange> consumers) {}
+            List<ConsumerChange> consumers) {
+        /** Returns whether the entry has a seal, but neither commands nor a version. */
+        public boolean isOnlySeal() {
+            return blocks.isEmpty() && version.isEmpty() && !seal.isEmpty();
+        }
+    }
 
     /** Encodes commands for active replication. */
     public static Bytes encode(Work work) {

@@ -178,26 +178,24 @@ public record Envelope(
     }
 
     /** The fields of a prefix other than the write counts. They are the same in most frames of a sender. */
-    public record Constants(long first, long second, long third) {
-        /** The frame must be valid. */
+    public record Constants(long storageId, long addressee, long version, byte last) {
+        /** The frame must be a valid one of the engine. */
         public static Constants of(Bytes frame) {
-            return new Constants(first(frame), longAt(frame, Long.BYTES), third(frame));
+            return new Constants(
+                    longAt(frame, STORAGE_AT), longAt(frame, ADDRESSEE_AT), versionOf(frame), frame.get(LENGTH - 1));
         }
 
-        private static long first(Bytes frame) {
-            long first = longAt(frame, 0);
-            return hasDigest(frame) ? first ^ ((long) (ENGINE_WITH_DIGEST ^ Kind.ENGINE.code) << 56) : first;
+        private static long versionOf(Bytes frame) {
+            return longAt(frame, VERSION_AT) >>> 16;
         }
 
-        private static long third(Bytes frame) {
-            return (longAt(frame, 2 * Long.BYTES) & ~0xffL) | (frame.get(LENGTH - 1) & 0xffL);
-        }
-
+        /** Returns whether a frame of the engine has these fields, or a FORWARD frame, whose last byte is unused. */
         public boolean matches(Bytes frame) {
             return frame.length() >= contentAt(frame)
-                    && first == first(frame)
-                    && second == longAt(frame, Long.BYTES)
-                    && third == third(frame);
+                    && (Kind.ENGINE.isOf(frame) ? last == frame.get(LENGTH - 1) : Kind.FORWARD.isOf(frame))
+                    && storageId == longAt(frame, STORAGE_AT)
+                    && addressee == longAt(frame, ADDRESSEE_AT)
+                    && version == versionOf(frame);
         }
     }
 

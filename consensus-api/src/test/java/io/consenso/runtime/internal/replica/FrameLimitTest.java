@@ -12,7 +12,7 @@ import io.consenso.StateMachine;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.spi.Entry;
 import java.io.InputStream;
 import java.util.List;

@@ -166,8 +166,8 @@ class OptionsPageTest {
             peers of a node,               transport.netty.internal.connection.HandshakeRules,              PEERS_MAX
             remote clients of a node,      transport.netty.internal.flow.ConnectionLimit,             CLIENTS_MAX
             calls of Admin,                runtime.internal.remote.RemoteCalls,         ADMIN_CALLS_MAX
-            a change of the members,       runtime.internal.member.MembershipRequests,  COMPLETION_NANOS_MAX
-            checkpoint(),                  runtime.internal.replica.ReplicaAssembly,    CHECKPOINT_TIMEOUT
+            a change of the members,       runtime.internal.membership.MembershipRequests,  COMPLETION_NANOS_MAX
+            checkpoint(),                  runtime.internal.snapshot.Snapshots,    CHECKPOINT_TIMEOUT
             the hand-over,                 runtime.internal.node.ReplicaContext,        HAND_OVER_NANOS_MAX
             """)
     void fixedLimitsAreTheConstantsOfTheCode(String what, String type, String constant)

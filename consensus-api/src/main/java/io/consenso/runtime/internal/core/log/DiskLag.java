@@ -52,7 +52,7 @@ public final class DiskLag {
     }
 
     /** Follows the engine after a poll. Returns when the loop must run again. */
-    public long follow(Progress progress, long newLastIndex, long nowNanos) {
+    public long afterPoll(Progress progress, long newLastIndex, long nowNanos) {
         if (progress.role() == Role.LEADER) {
             timeCommits(progress.commitIndex(), newLastIndex, nowNanos);
             if (!isLagging && commitNanos != NONE) {

@@ -186,7 +186,7 @@ public final class LocalRequests {
         loop.accept(wake == Wake.NONE && turns() != null && !isBatch() ? Wake.SOON : wake);
     }
 
-    /** Lets the loop lane run without a new request. The run may take the short path. */
+    /** Lets the loop lane run without a new request. */
     public void wakeLoop() {
         loop.accept(Wake.NOW);
     }

@@ -44,9 +44,6 @@ public final class RemoteSessions {
 
     private final Map<Long, Owner> owners = new ConcurrentHashMap<>();
 
-    /** Loop lane only. */
-    private boolean wasRefusing;
-
     private record Opening(PeerId client, long requestId) {}
 
     /** The client that uses a session on this leader. */
@@ -229,14 +226,9 @@ public final class RemoteSessions {
         return valueBytes <= context.transport().frameBytesMax() - REPLY_OVERHEAD_BYTES;
     }
 
-    /** Tells the clients when this replica stops accepting commands. A leader still sends results. Loop lane. */
-    public void follow(boolean isLeader, boolean isRefusing) {
-        if (!isLeader) {
-            endAll();
-        } else if (isRefusing && !wasRefusing) {
-            owners.values().forEach(owner -> askToReopen(owner.client));
-        }
-        wasRefusing = isRefusing;
+    /** Tells the clients that this leader has stopped accepting commands. It still sends their results. */
+    public void askAllToReopen() {
+        owners.values().forEach(owner -> askToReopen(owner.client));
     }
 
     /** Tells the owner that this replica accepts no more commands for the session. */

@@ -14,7 +14,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.time.LeaseTime;
+import io.consenso.runtime.internal.timer.LeaseTime;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.Log;

@@ -12,7 +12,7 @@ import io.consenso.Standing.Phase;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.runtime.Backup;
-import io.consenso.runtime.internal.member.Hello;
+import io.consenso.runtime.internal.bootstrap.Hello;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;

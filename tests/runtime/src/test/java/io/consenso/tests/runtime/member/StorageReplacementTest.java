@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.member.StorageReplacement;
+import io.consenso.runtime.internal.membership.StorageReplacement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

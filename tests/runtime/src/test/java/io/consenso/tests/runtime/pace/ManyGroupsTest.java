@@ -10,7 +10,7 @@ import io.consenso.Role;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.member.Hello;
+import io.consenso.runtime.internal.bootstrap.Hello;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.SimulatedNode;

@@ -1,0 +1,175 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.bootstrap;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.Standing;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.LoopLane;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.StorageMismatch;
+import io.consenso.spi.MalformedFrameException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Connects the {@link GroupFormation} with the loop, and starts the engine as soon as the storage has entered a group. */
+public final class Bootstrap extends LoopTask {
+    private final StoredState stored;
+    private final CurrentEngine<?> current;
+    private final GroupFormation formation;
+    private final JoinHandshake invitations;
+    private final GroupIdInquiry inquiry;
+    private final boolean isBackup;
+    private Consumer<Hello> listener = hello -> {};
+
+    /** The members with which this replica forms the group, until it is a member. */
+    private volatile Optional<Membership> founding;
+
+    /** Begins to form the group, unless the storage belongs to a member. The newest snapshot must be restored. */
+    public Bootstrap(ReplicaLoop<?> loop) {
+        super(loop);
+        stored = loop.log().stored();
+        current = loop.current();
+        formation = new GroupFormation(loop.context(), loop.setup(), loop.log(), loop.frames());
+        invitations = formation.invitations();
+        inquiry = new GroupIdInquiry(loop.context());
+        founding = formation.founding();
+        isBackup = stored.isRestored();
+        Optional<Membership> members = current.restored()
+                .map(SnapshotMeta::membership)
+                .or(stored::founders)
+                .or(formation::founding);
+        current.setFirstMembers(members);
+        members.ifPresent(formation::follow);
+    }
+
+    public GroupFormation formation() {
+        return formation;
+    }
+
+    /** Sets what sees the introductions of processes that belong to this group, or want to. */
+    public void onHello(Consumer<Hello> handler) {
+        listener = handler;
+    }
+
+    /** Begins to form a group, unless the storage is bound to one. Any thread. */
+    public void found(Membership members) {
+        submit(() -> {
+            if (formation.found(members)) {
+                founding = Optional.of(members);
+                current.awaitFounding(members);
+                current.beginIfMember();
+            }
+        });
+    }
+
+    /** Returns how far this storage has come on its way into a group. Any thread. */
+    public Standing standing() {
+        Optional<Membership> formedBy = current.founders();
+        Optional<Membership> forming = founding;
+        if (formedBy.isPresent()) {
+            return new Standing(
+                    current.isMember() ? Standing.Phase.MEMBER : Standing.Phase.OUTSIDE, formedBy, stored.storageId());
+        }
+        Standing.Phase unbound = isBackup ? Standing.Phase.RESTORED : Standing.Phase.EMPTY;
+        return new Standing(forming.isPresent() ? Standing.Phase.FOUNDING : unbound, forming, stored.storageId());
+    }
+
+    @Override
+    protected State state() {
+        return invitations.awaitsReplies() ? State.WATCHING : State.IDLE;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return invitations.wakeAt();
+    }
+
+    @Override
+    protected long dueAt(long nowNanos) {
+        return invitations.inquiryDueAt();
+    }
+
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        if (!formation.isMember()) {
+            formation.proceed();
+            current.beginIfMember();
+        }
+    }
+
+    @Override
+    protected void beforeMessages(Ready<?> ready, long nowNanos) {
+        formation.introductions().takeReplies().forEach(loop.executor()::sendAfterWrite);
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        invitations.introduce(nowNanos);
+    }
+
+    @Override
+    protected boolean handles(Envelope.Kind kind) {
+        return kind.isAboutStorages();
+    }
+
+    @Override
+    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+        // The frame may change which storages count, and whether this one is a member.
+        loop.activateAll();
+        if (envelope.kind() == Envelope.Kind.STORAGE_MISMATCH) {
+            StorageMismatch report =
+                    Headers.parse(envelope.content(), StorageMismatch.parser()).header();
+            formation.mismatches().onReport(from, envelope.storageId(), report);
+        } else if (envelope.kind() == Envelope.Kind.CONFIG_MISMATCH) {
+            formation.onConfigMismatch(Hello.parse(from, envelope));
+        } else {
+            Hello hello = Hello.parse(from, envelope);
+            if (formation.onGreeting(hello, loop.progress().leader().isPresent())) {
+                listener.accept(hello);
+            }
+        }
+        formation.adoption().takeDropped().forEach(current.get()::forgotten);
+        current.beginIfMember();
+    }
+
+    @Override
+    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
+        boolean lacksGroupId =
+                !loop.setup().kind().hasState() && loop.context().identity().groupId() == 0;
+        if (lacksGroupId && envelope.kind() == Envelope.Kind.ENGINE) {
+            loop.peers().recheck(from);
+            if (inquiry.isDue(envelope.version())) {
+                invitations.sendHello(from, envelope.storageId());
+            }
+        }
+    }
+
+    @Override
+    protected void onUnknownSender(PeerId from, Envelope envelope) {
+        // An old build that knows no storage of this replica would count the first one that speaks.
+        if (stored.isMember() || envelope.addressee() != Envelope.ANY_STORAGE) {
+            invitations.heardUnknown(from, envelope.storageId());
+        }
+    }
+
+    @Override
+    protected void onConnect(PeerId peer) {
+        if (invitations.awaitsReplies()) {
+            loop.lane().submit(() -> invitations.onConnect(peer), LoopLane.Place.APART);
+        }
+    }
+
+    @Override
+    protected void onMembers(Membership members) {
+        formation.follow(members);
+    }
+}

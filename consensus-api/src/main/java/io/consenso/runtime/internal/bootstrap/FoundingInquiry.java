@@ -1,0 +1,100 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.bootstrap;
+
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Asks the known processes that are not founders whether the group exists, before an empty founder founds it. A group may
+ * have grown since its founding, and then survives the loss of all disks of its founders. Loop lane only.
+ *
+ * <p>A process that stays silent may never have been started, or may not run this group at all. So the founder waits only
+ * for a few rounds of questions, and {@link SecondGroupGuard} covers the case that the silence was misleading. Rounds are
+ * counted, and not seconds, so that a pause of this process does not end the wait. A founder with
+ * {@code replaceLostStorage} has been told that the group exists, so silence never lets it found.
+ */
+final class FoundingInquiry {
+    /** With the pauses of {@link JoinHandshake}, these rounds and the last wait take 2 s. */
+    private static final int ROUNDS = 3;
+
+    private static final long LAST_WAIT_NANOS = Duration.ofMillis(500).toNanos();
+
+    private final Set<PeerId> asked;
+    private final Set<PeerId> outside = new TreeSet<>();
+    private final Set<PeerId> members = new TreeSet<>();
+    private final Backoff afterwards = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
+    private final boolean trustsSilence;
+    private int rounds;
+    private long endsAtNanos = LoopTask.NEVER;
+
+    /** Asks no process if the storage has data, such as a restored backup, or if an autopilot decides on the founding. */
+    FoundingInquiry(ReplicaContext context, GroupSetup<?> setup, StoredState stored) {
+        boolean isEmpty =
+                !stored.isMember() && !stored.isRestored() && stored.engine().isEmpty();
+        trustsSilence = !context.replaceLostStorage();
+        asked = new TreeSet<>();
+        if (isEmpty && setup.founders().isPresent()) {
+            asked.addAll(context.node().addresses().knownPeers());
+            asked.removeAll(setup.founders().orElseThrow().voters());
+        }
+    }
+
+    boolean hasAsked(PeerId peer) {
+        return asked.contains(peer);
+    }
+
+    /** Returns the processes that have not said that they are outside the group. */
+    Set<PeerId> toAsk() {
+        Set<PeerId> peers = new TreeSet<>(asked);
+        peers.removeAll(outside);
+        return peers;
+    }
+
+    /**
+     * Returns the processes that are due to be asked again after the founding. The real group does not reach this replica
+     * if it sleeps or has removed it. No timer runs for this, because an idle group acknowledges nothing.
+     */
+    Set<PeerId> takeDue(long nowNanos) {
+        return rounds == ROUNDS && afterwards.tryNow(nowNanos) ? toAsk() : Set.of();
+    }
+
+    /** Counts a round of questions. */
+    void onRound(long nowNanos) {
+        if (!asked.isEmpty() && rounds < ROUNDS && ++rounds == ROUNDS && trustsSilence) {
+            endsAtNanos = nowNanos + LAST_WAIT_NANOS;
+        }
+    }
+
+    /** Records the reply of a process that is not a founder, also of one that has reached this replica by itself. */
+    void onReply(PeerId from, boolean isMember) {
+        (isMember ? members : outside).add(from);
+        (isMember ? outside : members).remove(from);
+    }
+
+    /** Returns the processes that have said that they are members of the group. */
+    Set<PeerId> members() {
+        return members;
+    }
+
+    boolean allowsFounding(long nowNanos) {
+        return members.isEmpty() && (outside.containsAll(asked) || nowNanos >= endsAtNanos);
+    }
+
+    /** Returns when the result may change without a reply. */
+    long wakeAt(long nowNanos) {
+        return nowNanos < endsAtNanos ? endsAtNanos : LoopTask.NEVER;
+    }
+
+    /** Returns when {@link #takeDue} has a result again. */
+    long dueAt() {
+        return rounds == ROUNDS ? afterwards.dueAtNanos() : LoopTask.NEVER;
+    }
+}

@@ -1,0 +1,282 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.bootstrap;
+
+import io.consenso.ForeignText;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.log.FoundingRecord;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.node.HealthProblems;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.proto.GroupConfig;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+
+/**
+ * Takes a replica into its group. Loop lane only.
+ *
+ * <p>A storage enters when the record of the {@link Founding} names it, or when a leader invites it. Entering gives no
+ * vote; see {@link PeerStorages}. The same messages check that all members were started with the same voters and settings.
+ */
+public final class GroupFormation {
+    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.GroupFormation");
+
+    private final ReplicaContext context;
+    private final StoredState stored;
+    private final PeerStorages peers;
+    private final GroupSetup<?> setup;
+    private final Founders founders;
+    private final MemberAddresses addresses;
+    private final Founding founding;
+    private final SecondGroupGuard guard;
+    private final StorageIdUpgrade adoption;
+    private final StorageMismatches mismatches;
+    private final JoinHandshake invitations;
+    private final Handshakes introductions;
+
+    /**
+     * Starts to form the group, unless the storage already belongs to a member.
+     *
+     * @param setup the configuration that all members must share
+     */
+    public GroupFormation(ReplicaContext context, GroupSetup<?> setup, ReplicaLog log, FrameSender frames) {
+        this.context = context;
+        stored = log.stored();
+        peers = stored.peers();
+        this.setup = setup;
+        founders = new Founders(setup, stored);
+        addresses = new MemberAddresses(context);
+        introductions = new Handshakes(context, founders, stored, frames, addresses);
+        founding = new Founding(context, founders, stored);
+        guard = new SecondGroupGuard(context, setup, log);
+        adoption = new StorageIdUpgrade(context, stored);
+        mismatches = new StorageMismatches(context, setup, stored, frames, introductions, adoption);
+        invitations = new JoinHandshake(context, founders, stored, addresses, introductions, founding, adoption);
+        stored.group().ifPresent(this::entered);
+        proceed();
+    }
+
+    /** Returns whether this replica has entered the group and may take part in the protocol. */
+    public boolean isMember() {
+        return stored.isMember();
+    }
+
+    /** Returns the members with which this replica forms the group, unless it is a member or waits to join. */
+    public Optional<Membership> founding() {
+        return isMember() ? Optional.empty() : founders.members();
+    }
+
+    /** Begins to form a group. Returns false if this storage is bound to one already. */
+    public boolean found(Membership members) {
+        if (isMember() || founders.config().isPresent()) {
+            return false;
+        }
+        LOG.info("{}: {}", context.name(), setup.engine().describe(members));
+        stored.beginFounding(setup.config(members));
+        follow(members);
+        proceed();
+        return true;
+    }
+
+    /** Takes the next step of the founding. Call it before a poll, which writes the step. */
+    public void proceed() {
+        if (founding().isEmpty()) {
+            return;
+        }
+        FoundingRecord before = stored.record();
+        founding.proceed(founding().orElseThrow(), context.host().nanoTime())
+                .filter(this::namesSelf)
+                .ifPresent(record -> enter(founders.config().orElseThrow(), record));
+        if (!stored.record().equals(before)) {
+            founding.questions().forEach(this::answer);
+            invitations.introduceAgain();
+        }
+        if (isMember()) {
+            founding.end();
+        }
+    }
+
+    private boolean namesSelf(FoundingRecord record) {
+        return record.idOf(context.self()) == stored.storageId();
+    }
+
+    private void enter(GroupConfig group, FoundingRecord record) {
+        stored.enter(group, record);
+        LOG.info("{}: joined the group {}", context.name(), GroupSetup.describe(group));
+        entered(stored.group().orElseThrow());
+    }
+
+    private void entered(GroupConfig group) {
+        context.identity().joined(group);
+        context.problems().clear(HealthProblems.Kind.FOUNDING_WAITS);
+        if (!context.formWithout().isEmpty()) {
+            LOG.warn(
+                    "{}: the group is formed; remove formWithout {} from the settings. With it, founders that lose their"
+                            + " storages could form a second, empty group while the others are away",
+                    context.name(),
+                    new TreeSet<>(context.formWithout()));
+        }
+    }
+
+    /** Sets the members according to the log, and reports their addresses to the node. */
+    public void follow(Membership members) {
+        stored.follow(members);
+        if (peers.isListed()) {
+            setup.kind().requireListedIn(members, context.self());
+        }
+        addresses.follow(members);
+        guard.onMembers(members);
+        mismatches.membersChanged();
+        invitations.introduceAgain();
+    }
+
+    /** Handles an introduction or the reply to one. Returns whether the sender belongs to this group, or wants to. */
+    public boolean onGreeting(Hello greeting, boolean hasLeader) {
+        enterGroupOf(greeting);
+        if (!introductions.isSameGroup(greeting)) {
+            if (!greeting.isAnswer()) {
+                introductions.refuse(greeting, hasLeader);
+            }
+            if (greeting.isInvitation() && guard.mayBeSecond()) {
+                // The refusal of this introduction tells the voters of the other group.
+                invitations.heardUnknown(greeting.from(), greeting.storageId());
+            }
+            return false;
+        } else if (greeting.kind() == Envelope.Kind.STORAGE_REPLACED) {
+            return true;
+        }
+        addresses.onIntroduction(greeting.from(), greeting.said().getAddressesMap());
+        if (isMember()) {
+            onGreetingAsMember(greeting);
+        } else if (greeting.isAnswer()) {
+            founding.onAnswer(greeting);
+        } else if (founding.onQuestion(greeting)) {
+            invitations.sendHello(greeting.from(), greeting.storageId());
+        }
+        if (!greeting.isAnswer()) {
+            answer(greeting);
+        }
+        proceed();
+        if (greeting.isAnswer() && greeting.isOfMember()) {
+            mismatches.onAnswer();
+        }
+        return true;
+    }
+
+    private void onGreetingAsMember(Hello greeting) {
+        PeerId from = greeting.from();
+        invitations.onGreeting(greeting);
+        if (greeting.isInvitation() && greeting.said().hasPlace() && !peers.isListed()) {
+            stored.setPlace(Places.after(stored.place(), greeting.said().getPlace()));
+            invitations.introduceAgain();
+        }
+        if (adoption.onGreeting(greeting)) {
+            mismatches.membersChanged();
+            invitations.introduceAgain();
+        }
+        boolean isOther = peers.isOther(from, greeting.storageId());
+        if (isOther) {
+            mismatches.report(from, greeting.storageId());
+        }
+        // Without an agreed record, only newer members tell a later storage from one of another group.
+        boolean isOfThisGroup = !isOther
+                || (greeting.record().isAgreed() && stored.record().isAgreed())
+                || greeting.said().getMembershipIndex() > peers.membershipIndex();
+        if (greeting.isOfMember() && isOfThisGroup) {
+            peers.meet(from, greeting.storageId());
+        }
+        if (greeting.isOfMember() && !setup.kind().hasState() && peers.counts(from, greeting.storageId())) {
+            context.identity().learn(greeting.said().getGroupId());
+        }
+    }
+
+    /** A founder of an old build takes each answer as a promise that no other storage of it is known. */
+    private void answer(Hello question) {
+        PeerId from = question.from();
+        boolean knowsNoOther = isMember()
+                ? peers.isListed() && peers.counts(from, question.storageId())
+                : stored.record().orElse(from, question.storageId()).idOf(from) == question.storageId();
+        if (knowsNoOther || question.isOfMember() || !question.isOfOldBuild()) {
+            introductions.confirm(question);
+        }
+    }
+
+    /** Enters the group of a member that invites this storage, or that tells an agreed record with it. */
+    private void enterGroupOf(Hello greeting) {
+        FoundingRecord record = greeting.record();
+        boolean isWanted = greeting.isInvitation() || (greeting.isAnswer() && record.isAgreed() && namesSelf(record));
+        if (isMember() || stored.isRestored() || !isWanted || introductions.hasOtherFounders(greeting)) {
+            return;
+        }
+        GroupConfig group = greeting.said().getGroup();
+        if (!setup.fits(group)) {
+            throw new IllegalStateException("a member has introduced itself with a group of "
+                    + GroupSetup.describe(group) + ", but this replica was started with "
+                    + setup.engine().name() + " and other voters or settings; all members must have the same");
+        }
+        context.identity().learn(greeting.said().getGroupId());
+        // What one member has noted is no reason to count oneself.
+        enter(group, record.only(name -> record.isAgreed() || !name.equals(context.self())));
+        founding.questions().forEach(this::answer);
+        founding.end();
+    }
+
+    /**
+     * Handles a report that the peer was started with other voters or settings. Throws if the configuration of this
+     * replica must be wrong, or if it belongs to a second group.
+     */
+    public void onConfigMismatch(Hello report) {
+        guard.requireFirst(report);
+        PeerId from = report.from();
+        if (!isMember() && setup.founders().isPresent() && !founding.isFounder(from)) {
+            onRefusalOfOther(report);
+            return;
+        } else if (founding.inquiry().hasAsked(from) && !peers.isMember(from) && !invitations.isInvited(from)) {
+            // This is a late reply to the inquiry, which says nothing about the settings of this group.
+            founding.inquiry().onReply(from, guard.isRelated(report));
+            return;
+        }
+        // Founders that were given after the start may be outdated. The group can still invite this replica.
+        if (!founding.isOutdated(report)
+                && !introductions.isSameGroup(report)
+                && report.isOfMember()
+                && !isMember()
+                && setup.founders().isPresent()) {
+            throw new IllegalStateException(introductions.mismatch(report));
+        }
+    }
+
+    /** A process that is not a founder may run an unrelated group of the same name. Or it may be left over from one. */
+    private void onRefusalOfOther(Hello report) {
+        if (report.said().getHasLeader()
+                && report.lists(context.self())
+                && !setup.fits(report.said().getGroup())) {
+            throw new IllegalStateException(introductions.mismatch(report) + ". " + context.self()
+                    + " is a member of that group; with an empty storage, start it with join");
+        }
+        founding.onRefusal(report);
+    }
+
+    public Handshakes introductions() {
+        return introductions;
+    }
+
+    public JoinHandshake invitations() {
+        return invitations;
+    }
+
+    public StorageMismatches mismatches() {
+        return mismatches;
+    }
+
+    public StorageIdUpgrade adoption() {
+        return adoption;
+    }
+}

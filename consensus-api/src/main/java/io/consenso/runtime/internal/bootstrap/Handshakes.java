@@ -1,0 +1,197 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.bootstrap;
+
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.node.HealthProblems;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.Introduction;
+import io.consenso.runtime.proto.Place;
+import io.consenso.spi.Frame;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Writes the introductions of this replica and the replies to those of its peers, and compares the groups that they name.
+ * Loop lane only.
+ */
+public final class Handshakes {
+    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.Introductions");
+
+    private final ReplicaContext context;
+    private final Founders founders;
+    private final StoredState stored;
+    private final FrameSender frames;
+    private final MemberAddresses addresses;
+    private final Set<PeerId> mismatched = new HashSet<>();
+
+    /** The frames to send after the next write. */
+    private final Set<Reply> replies = new LinkedHashSet<>();
+
+    private record Reply(PeerId to, long storageId, Envelope.Kind kind, long number, long replacedStorageId) {}
+
+    Handshakes(
+            ReplicaContext context,
+            Founders founders,
+            StoredState stored,
+            FrameSender frames,
+            MemberAddresses addresses) {
+        this.context = context;
+        this.founders = founders;
+        this.stored = stored;
+        this.frames = frames;
+        this.addresses = addresses;
+    }
+
+    /** Introduces this replica. If it is a member, a number invites the peer. */
+    void hello(PeerId peer, long storageId, long number, Optional<Place> invitedTo) {
+        Introduction.Builder hello = introduction().setInvitation(number);
+        invitedTo.ifPresent(hello::setPlace);
+        frames.sendTo(storageId, peer, Envelope.Kind.HELLO, frame(hello));
+    }
+
+    public void passWishOn(PeerId leader, PeerId voter, Place place) {
+        frames.send(
+                leader,
+                Envelope.Kind.HELLO,
+                frame(introduction().setWishOf(voter.value()).setPlace(place)));
+    }
+
+    /** Answers after the next write. */
+    void confirm(Hello question) {
+        replies.add(
+                new Reply(question.from(), question.storageId(), Envelope.Kind.HELLO_CONFIRMED, question.number(), 0));
+    }
+
+    /**
+     * Tells a peer with outdated members after the next write that this storage replaces the lost one. An old build
+     * accepts no entries from it otherwise. It then counts this storage for the lost one. That is safe, because this one
+     * has stored the removal of the lost one, and so votes for no replica that lacks it.
+     */
+    void tellReplaced(PeerId peer, long storageId, long lostId) {
+        replies.add(new Reply(peer, storageId, Envelope.Kind.STORAGE_REPLACED, 0, lostId));
+    }
+
+    /** Tells the peer that it was started for another group, and which members this one has. */
+    void refuse(Hello greeting, boolean hasLeader) {
+        Introduction.Builder report = introduction().setHasLeader(hasLeader);
+        if (stored.isMember()) {
+            for (PeerId name : stored.peers().names()) {
+                if (stored.peers().voters().contains(name)) {
+                    report.addVoters(name.value());
+                } else {
+                    report.addNonVoters(name.value());
+                }
+            }
+        }
+        frames.sendTo(greeting.storageId(), greeting.from(), Envelope.Kind.CONFIG_MISMATCH, frame(report));
+    }
+
+    /** Returns whether this storage wants the leader to replace the lost one. An addition may yet be undone. */
+    boolean asksForReplacement() {
+        return context.replaceLostStorage()
+                && (!stored.peers().isListed() || stored.place().isPresent());
+    }
+
+    /** Reports a peer that does not fit. Each causes one warning. */
+    void ignore(PeerId peer, String reason) {
+        context.problems().report(HealthProblems.Kind.OTHER_GROUP, peer, reason);
+        if (mismatched.add(peer)) {
+            LOG.warn("{}: {}", context.name(), reason);
+        }
+    }
+
+    private static Frame frame(Introduction.Builder introduction) {
+        return Frame.of(Headers.encode(introduction.build()));
+    }
+
+    private Introduction.Builder introduction() {
+        Introduction.Builder introduction = Introduction.newBuilder()
+                .setMember(stored.isMember())
+                .setMembershipIndex(stored.peers().membershipIndex())
+                .setGroupId(context.identity().groupId())
+                .setRecord(stored.record().encode())
+                .setReplaces(asksForReplacement())
+                .putAllAddresses(addresses.toSend());
+        context.formWithout().stream().sorted().map(PeerId::value).forEach(introduction::addFormWithout);
+        group().ifPresent(introduction::setGroup);
+        stored.place().filter(place -> asksForReplacement()).ifPresent(introduction::setPlace);
+        return introduction;
+    }
+
+    private Optional<GroupConfig> group() {
+        return stored.isMember() ? stored.group() : founders.config();
+    }
+
+    /** Returns the frames to send after the next write, which stores all that they say. */
+    public List<FrameSender.Prepared<?>> takeReplies() {
+        if (replies.isEmpty()) {
+            return List.of();
+        }
+        List<FrameSender.Prepared<?>> taken = new ArrayList<>();
+        for (Reply reply : replies) {
+            Frame content =
+                    frame(introduction().setInvitation(reply.number).setReplacedStorageId(reply.replacedStorageId));
+            taken.add(frames.prepare(reply.storageId, reply.to, reply.kind, content));
+        }
+        replies.clear();
+        return taken;
+    }
+
+    /** Returns whether the peer belongs to the same group, or wants to join it. */
+    boolean isSameGroup(Hello greeting) {
+        Introduction said = greeting.said();
+        boolean isSame = said.hasGroup() ? group().equals(Optional.of(said.getGroup())) : stored.isMember();
+        long own = context.identity().groupId();
+        isSame &= own == 0 || said.getGroupId() == 0 || said.getGroupId() == own;
+        isSame &= !hasOtherFounders(greeting);
+        if (isSame) {
+            context.problems().clear(HealthProblems.Kind.OTHER_GROUP, greeting.from());
+        } else if (group().isPresent() && said.hasGroup() && !isInquiry(greeting)) {
+            ignore(greeting.from(), mismatch(greeting));
+        }
+        return isSame;
+    }
+
+    /** Returns whether a founder asks this replica only because it knows the process; see {@link FoundingInquiry}. */
+    private boolean isInquiry(Hello greeting) {
+        return greeting.kind() == Envelope.Kind.HELLO
+                && !greeting.isInvitation()
+                && !greeting.said()
+                        .getGroup()
+                        .getVotersList()
+                        .contains(context.self().value())
+                && !stored.peers().isMember(greeting.from());
+    }
+
+    /** Returns whether the data of this replica is of a group that other storages have founded than the peer's. */
+    boolean hasOtherFounders(Hello greeting) {
+        return (stored.isMember() ? greeting.isOfMember() : stored.engine().isPresent())
+                && (stored.record().isBound() || greeting.record().isBound())
+                && stored.record().contradicts(greeting.record());
+    }
+
+    String mismatch(Hello greeting) {
+        GroupConfig other = greeting.said().getGroup();
+        if (group().map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(other)))) {
+            return "ignores " + greeting.from() + ", which belongs to another group with the same name: "
+                    + GroupSetup.describe(other) + ". To add the replica that is wrong, start it "
+                    + "with an empty storage and join";
+        }
+        return "peer " + greeting.from() + " was started for a group of " + GroupSetup.describe(other)
+                + ", this replica for one of "
+                + group().map(GroupSetup::describe).orElse("unknown members") + "; all members must have the same";
+    }
+}

@@ -1,0 +1,248 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.bootstrap;
+
+import io.consenso.ForeignText;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.node.HealthProblems;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.proto.Place;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+
+/**
+ * Decides when this replica introduces itself, and repeats that until the peers have answered: the other founders, the
+ * processes that will become members, and the members from which it needs something. Loop lane only.
+ */
+public final class JoinHandshake {
+    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.Invitations");
+
+    private final ReplicaContext context;
+    private final Founders founders;
+    private final StoredState stored;
+    private final MemberAddresses addresses;
+    private final Handshakes introductions;
+    private final Founding founding;
+    private final StorageIdUpgrade adoption;
+
+    /** The processes that will become members. */
+    private final Map<PeerId, Invitation> invited = new TreeMap<>();
+
+    /** The pauses between the introductions to a peer whose frames this replica does not accept. */
+    private final Map<PeerId, Backoff> strangers = new HashMap<>();
+
+    /** The members that have greeted this replica while it waits for its place. The founders may all have left. */
+    private final Set<PeerId> greeters = new TreeSet<>();
+
+    private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
+    private String warned = "";
+    private volatile boolean isComplete;
+    private long introduceAtNanos = LoopTask.NEVER;
+
+    /** @param number tells the answer from a late one of the former storage of the process */
+    private record Invitation(long number, Optional<Place> place, OptionalLong answer) {}
+
+    JoinHandshake(
+            ReplicaContext context,
+            Founders founders,
+            StoredState stored,
+            MemberAddresses addresses,
+            Handshakes introductions,
+            Founding founding,
+            StorageIdUpgrade adoption) {
+        this.context = context;
+        this.founders = founders;
+        this.stored = stored;
+        this.addresses = addresses;
+        this.introductions = introductions;
+        this.founding = founding;
+        this.adoption = adoption;
+    }
+
+    /** Lets a process enter the group, and asks for its storage id. */
+    public void invite(PeerId peer, Membership members) {
+        invited.put(peer, new Invitation(newNumber(), Places.offeredTo(peer, members), OptionalLong.empty()));
+        introduceAgain();
+    }
+
+    /** Invites the sender once, unless it is invited already. */
+    public void inviteOnce(Hello asker) {
+        if (!isInvited(asker.from())) {
+            introductions.hello(asker.from(), asker.storageId(), newNumber(), Optional.empty());
+        }
+    }
+
+    private long newNumber() {
+        return context.host().random().nextLong() | 1;
+    }
+
+    public boolean isInvited(PeerId peer) {
+        return invited.containsKey(peer);
+    }
+
+    /** Records the answer to an invitation. Repeats the invitation at once if the process has only now started. */
+    void onGreeting(Hello greeting) {
+        if (greeting.isOfMember() && introductions.asksForReplacement() && greeters.add(greeting.from())) {
+            introduceAgain();
+        }
+        Invitation open = invited.get(greeting.from());
+        if (open == null) {
+            return;
+        } else if (greeting.isAnswer() && greeting.isOfMember() && greeting.number() == open.number) {
+            invited.put(
+                    greeting.from(), new Invitation(open.number, open.place, OptionalLong.of(greeting.storageId())));
+        } else if (!greeting.isAnswer() && open.answer.isEmpty()) {
+            heardUnknown(greeting.from(), greeting.storageId());
+        }
+    }
+
+    /** Returns the storage that has answered the invitation. */
+    public OptionalLong answerOf(PeerId peer) {
+        Invitation open = invited.get(peer);
+        return open == null ? OptionalLong.empty() : open.answer;
+    }
+
+    /** Stops asking for the storage id. */
+    public void withdraw(Set<PeerId> peers) {
+        invited.keySet().removeAll(peers);
+    }
+
+    /** Asks the sender of a frame. It may lead the group although this replica has missed the entry that added it. */
+    void heardUnknown(PeerId peer, long storageId) {
+        Backoff pauses =
+                strangers.computeIfAbsent(peer, unused -> new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2)));
+        if (pauses.tryNow(context.host().nanoTime())) {
+            sendHello(peer, storageId);
+        }
+    }
+
+    /** Returns whether the reply of a peer may be missing. Any thread. */
+    public boolean awaitsReplies() {
+        return !isComplete;
+    }
+
+    /** Returns when the next introductions are due. */
+    long wakeAt() {
+        return introduceAtNanos;
+    }
+
+    /** Returns when a member asks the processes again that were silent at the founding. */
+    long inquiryDueAt() {
+        return founding.inquiry().dueAt();
+    }
+
+    /** Repeats the introduction if the peer's reply is missing, because frames are lost while there is no connection. */
+    public void onConnect(PeerId peer) {
+        if (missing().contains(peer)) {
+            sendHello(peer, Envelope.ANY_STORAGE);
+        }
+    }
+
+    void introduceAgain() {
+        isComplete = false;
+        backoff.reset();
+        strangers.clear();
+    }
+
+    /** Sends an introduction to each peer whose reply is missing, if it is time. */
+    public void introduce(long nowNanos) {
+        introduceAtNanos = sendDue(nowNanos);
+        if (stored.isMember()) {
+            for (PeerId peer : founding.inquiry().takeDue(nowNanos)) {
+                if (!stored.peers().isMember(peer)) {
+                    sendHello(peer, Envelope.ANY_STORAGE);
+                }
+            }
+        }
+    }
+
+    /** Returns when the next introductions are due. */
+    private long sendDue(long nowNanos) {
+        addresses.start();
+        if (isComplete) {
+            return Long.MAX_VALUE;
+        }
+        List<PeerId> missing = missing();
+        if (missing.isEmpty()) {
+            // Later calls, one per run of the loop, can return early until the members change.
+            isComplete = stored.isMember();
+            return Long.MAX_VALUE;
+        }
+        if (nowNanos >= backoff.dueAtNanos()) {
+            warnOfFounding(missing);
+            founding.inquiry().onRound(nowNanos);
+            missing.forEach(peer -> sendHello(peer, Envelope.ANY_STORAGE));
+            if (missing.stream().anyMatch(this::isInvited)) {
+                // The application waits for the answer of a new member.
+                backoff.reset();
+            }
+            backoff.tryNow(nowNanos);
+        }
+        return Math.min(backoff.dueAtNanos(), founding.wakeAt(nowNanos));
+    }
+
+    private List<PeerId> missing() {
+        Set<PeerId> peers = new TreeSet<>(invited.keySet());
+        if (stored.isMember()) {
+            peers.addAll(stored.peers().names());
+            if (!introductions.asksForReplacement()) {
+                greeters.clear();
+            }
+            peers.addAll(greeters);
+        } else {
+            founders.members().ifPresent(members -> peers.addAll(members.voters()));
+            peers.addAll(founding.inquiry().toAsk());
+        }
+        peers.remove(context.self());
+        return peers.stream().filter(this::isMissing).toList();
+    }
+
+    private boolean isMissing(PeerId peer) {
+        if (isInvited(peer)) {
+            return answerOf(peer).isEmpty();
+        }
+        return !stored.isMember()
+                || addresses.needsReplyOf(peer)
+                || adoption.awaits(peer)
+                || (introductions.asksForReplacement() && stored.place().isPresent());
+    }
+
+    /** Warns only after several seconds, because processes never start at the same moment. */
+    private void warnOfFounding(List<PeerId> others) {
+        if (stored.isMember() || !backoff.isLongest()) {
+            return;
+        }
+        String problem = founding.describeWait(others).orElse("");
+        if (!problem.isEmpty() && !problem.equals(warned)) {
+            LOG.warn("{}: {}", context.name(), problem);
+        }
+        if (problem.isEmpty()) {
+            context.problems().clear(HealthProblems.Kind.FOUNDING_WAITS);
+        } else {
+            context.problems().report(HealthProblems.Kind.FOUNDING_WAITS, problem);
+        }
+        warned = problem;
+    }
+
+    void sendHello(PeerId peer, long storageId) {
+        Invitation open = invited.get(peer);
+        if (open != null) {
+            introductions.hello(peer, storageId, open.number, open.place);
+        } else {
+            introductions.hello(peer, storageId, stored.isMember() ? 0 : founding.numberFor(peer), Optional.empty());
+        }
+    }
+}

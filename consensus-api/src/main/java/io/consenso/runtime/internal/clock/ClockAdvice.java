@@ -1,0 +1,100 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.clock;
+
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.slf4j.Logger;
+
+/** Tells an operator of wrong clocks, and of a log time that is ahead. Loop lane only, except {@link #text}. */
+public final class ClockAdvice {
+    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.time.ClockAdvice");
+
+    /** Above the error that the tolerance of {@link GroupClock} allows. */
+    private static final Duration FAR = Duration.ofSeconds(5);
+
+    private final ReplicaContext context;
+    private final GroupClock clock;
+    private final Map<PeerId, Duration> leads = new ConcurrentSkipListMap<>();
+    private volatile boolean isLeader;
+    private int logged;
+
+    ClockAdvice(ReplicaContext context, GroupClock clock) {
+        this.context = context;
+        this.clock = clock;
+    }
+
+    /** Records how far the clock of another voter is ahead of the group. */
+    void measured(PeerId peer, Duration lead) {
+        if (isFar(lead)) {
+            leads.put(peer, lead);
+        } else {
+            leads.remove(peer);
+        }
+    }
+
+    void forgetAllBut(Set<PeerId> peers) {
+        leads.keySet().retainAll(peers);
+    }
+
+    /** Only a leader names other voters, because only it keeps comparing. */
+    void setLeader(boolean isNow) {
+        isLeader = isNow;
+        logNews();
+    }
+
+    /** Logs the text if it has more findings than before. */
+    void logNews() {
+        int count = findings().size();
+        if (count > logged) {
+            text().ifPresent(text -> LOG.warn("{}: {}", context.name(), text));
+        }
+        logged = count;
+    }
+
+    /** Any thread. */
+    public Optional<String> text() {
+        List<String> findings = findings();
+        return findings.isEmpty()
+                ? Optional.empty()
+                : Optional.of("synchronize the clocks: " + String.join("; ", findings));
+    }
+
+    private List<String> findings() {
+        List<String> findings = new ArrayList<>();
+        Duration own = clock.ownLead();
+        if (isFar(own)) {
+            findings.add("the clock of " + context.self() + " is " + relative(own) + " the group");
+        }
+        if (isLeader) {
+            leads.forEach((peer, lead) -> findings.add(
+                    "the clock of " + peer + " was " + relative(lead) + " the group at the last comparison"));
+        }
+        Duration log = clock.logLead();
+        if (log.compareTo(FAR) > 0) {
+            findings.add("the log time is " + relative(log) + " the time on " + context.self()
+                    + ", and stands still until most voters have reached it");
+        }
+        return findings;
+    }
+
+    private static boolean isFar(Duration lead) {
+        return lead.abs().compareTo(FAR) > 0;
+    }
+
+    private static String relative(Duration lead) {
+        long seconds = lead.abs().plusMillis(500).toSeconds();
+        String amount = seconds < 7_200
+                ? seconds + " s"
+                : seconds < 172_800 ? (seconds + 1_800) / 3_600 + " hours" : (seconds + 43_200) / 86_400 + " days";
+        return amount + (lead.isNegative() ? " behind" : " ahead of");
+    }
+}

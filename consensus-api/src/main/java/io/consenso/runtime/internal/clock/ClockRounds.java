@@ -1,0 +1,303 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.clock;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.clock.GroupClock.Reading;
+import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.ClockReading;
+import io.consenso.spi.Frame;
+import io.consenso.spi.MalformedFrameException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the voters for their wall clocks, and lets the {@link GroupClock} decide. Loop lane only.
+ *
+ * <p>A leader proposes nothing without a valid decision. A decision ends with a jump of the own clock, with age, and when
+ * the replica seeks to lead again. A candidate already asks, so that an election takes no longer. A follower asks if a timer
+ * seems overdue, because its clock may be the reason. Further rounds run beside the commands. A sleeping leader asks only
+ * when it has something to log, and the frames wake nobody.
+ *
+ * <p>A round needs a write quorum, without which the leader could commit nothing either. A voter with an older build
+ * counts for that quorum, but has no reading.
+ */
+public final class ClockRounds extends LoopTask {
+    private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** The pause if no majority has confirmed the own clock. */
+    private static final long SHORT_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** A drift moves both clocks of a host, so only a round finds it. In this time, 500 ppm make 0.3 s. */
+    private static final long VALID_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private static final long ANSWER_NANOS_MIN = Duration.ofSeconds(10).toNanos();
+
+    /** No difference of such times overflows. */
+    private static final long MILLIS_MAX = 1L << 60;
+
+    private final ReplicaContext context;
+    private final EngineFactory<?> protocol;
+    private final GroupClock clock;
+    private final ClockAdvice advice;
+    private final Holds.Hold unchecked;
+    private @Nullable Alarm alarm;
+
+    /** The pause between two questions, and the wait for further answers after a quorum. */
+    private final long waitNanos;
+
+    /** An answer to an older question does not count. */
+    private final long answerNanosMax;
+
+    private final Map<PeerId, Boolean> answersByVersion = new HashMap<>();
+    private final Map<PeerId, Answer> answers = new HashMap<>();
+    private boolean isOpen;
+    private long openedAtNanos = NEVER;
+    private long askAtNanos;
+    private long decideAtNanos = NEVER;
+    private long nextRoundAtNanos = NEVER;
+    private long validUntilNanos = Long.MIN_VALUE;
+    private boolean leads;
+    private boolean leadsOrSeeks;
+    private boolean rests;
+    private long checkedMillis = Long.MIN_VALUE;
+
+    /** Something that waits for a time of the group. */
+    public interface Alarm {
+        boolean isDue();
+
+        /** Returns whether a leader with the same time would have acted by now. */
+        boolean isOverdue();
+
+        /** Reports a new correction of the wall clock. */
+        void clockDecided();
+    }
+
+    private record Answer(Reading reading, long askedAtNanos) {}
+
+    public ClockRounds(ReplicaLoop<?> loop) {
+        super(loop);
+        context = loop.context();
+        protocol = loop.setup().engine();
+        clock = new GroupClock(context.node().host(), loop.apply().position());
+        advice = new ClockAdvice(context, clock);
+        unchecked = loop.holds().create("a comparison of the clocks", Holds.Scope.PROPOSALS);
+        waitNanos = loop.setup().timeoutNanos() / 4;
+        answerNanosMax = Math.max(ANSWER_NANOS_MIN, 4 * loop.setup().timeoutNanos());
+        loop.batcher().takeTimeFrom(() -> checkedMillis);
+    }
+
+    public GroupClock clock() {
+        return clock;
+    }
+
+    public ClockAdvice advice() {
+        return advice;
+    }
+
+    /** Sets the alarm, whose owner must activate this task while it is due. Call it before the start. */
+    public void setAlarm(Alarm waiting) {
+        alarm = waiting;
+    }
+
+    /** Returns whether a leader may propose entries in this run. */
+    private boolean isChecked() {
+        return checkedMillis != Long.MIN_VALUE;
+    }
+
+    /** Reads the clock, and begins or continues a round. */
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        Progress progress = loop.progress();
+        if (leads != (progress.role() == Role.LEADER)) {
+            leads = !leads;
+            advice.setLeader(leads);
+        }
+        boolean ledOrSought = leadsOrSeeks;
+        leadsOrSeeks = leads || progress.role() == Role.CANDIDATE;
+        if (leadsOrSeeks && !ledOrSought) {
+            // Both clocks of a suspended machine may have stood still.
+            validUntilNanos = Long.MIN_VALUE;
+            isOpen = false;
+        }
+        boolean isAlarmDue = alarm != null && alarm.isDue();
+        rests = !loop.clock().isRunning() && !loop.batcher().hasWaiting() && !isAlarmDue;
+        boolean needsTime = leadsOrSeeks || (alarm != null && alarm.isOverdue());
+        if (needsTime) {
+            readClock(nowNanos);
+        }
+        if (isOpen) {
+            answers.values().removeIf(answer -> nowNanos - answer.askedAtNanos() > answerNanosMax);
+            decideIfPossible(progress, nowNanos);
+        }
+        if (isOpen && needsTime && nowNanos >= askAtNanos && !rests) {
+            ask(progress.membership(), nowNanos);
+        }
+        unchecked.set(leads && !isChecked());
+    }
+
+    private void readClock(long nowNanos) {
+        boolean wasChecked = isChecked();
+        checkedMillis = nowNanos < validUntilNanos ? clock.checkedMillis(nowNanos) : Long.MIN_VALUE;
+        if (wasChecked && !isChecked()) {
+            // Answers from before a jump of the own clock may lack a jump of the others.
+            isOpen = false;
+        }
+        if (!isOpen && !rests && (!isChecked() || nowNanos >= nextRoundAtNanos)) {
+            open(nowNanos);
+        }
+    }
+
+    private void open(long nowNanos) {
+        isOpen = true;
+        openedAtNanos = nowNanos;
+        askAtNanos = nowNanos;
+        decideAtNanos = NEVER;
+        answers.clear();
+    }
+
+    private void ask(Membership members, long nowNanos) {
+        askAtNanos = nowNanos + waitNanos;
+        boolean hasGroupVersion = Format.CLOCK_READINGS.isPartOf(loop.apply().version());
+        for (PeerId voter : members.voters()) {
+            if (isAwaited(voter) && (hasGroupVersion || answersByVersion.containsKey(voter))) {
+                send(voter, ClockReading.newBuilder().setAskedAtNanos(nowNanos));
+            }
+        }
+    }
+
+    private boolean isAwaited(PeerId voter) {
+        return !voter.equals(context.self())
+                && !answers.containsKey(voter)
+                && Format.CLOCK_READINGS.isPartOf(context.version())
+                && answersByVersion.getOrDefault(voter, true);
+    }
+
+    private void send(PeerId to, ClockReading.Builder message) {
+        loop.frames().send(to, Envelope.Kind.CLOCK, Frame.of(Headers.encode(message.build())));
+    }
+
+    private void decideIfPossible(Progress progress, long nowNanos) {
+        Membership members = progress.membership();
+        long own = clock.ownOffset();
+        List<Reading> readings = new ArrayList<>();
+        int awaited = 0;
+        for (PeerId voter : members.voters()) {
+            Answer answer = answers.get(voter);
+            if (voter.equals(context.self())) {
+                readings.add(new Reading(own, own));
+            } else if (answer != null) {
+                readings.add(answer.reading());
+            }
+            awaited += isAwaited(voter) ? 1 : 0;
+        }
+        int voters = members.voters().size();
+        long agreeing =
+                readings.stream().filter(reading -> reading.agreesWith(own)).count();
+        boolean isConfirmed = agreeing >= members.majority();
+        if (!isConfirmed && awaited > 0) {
+            boolean hasQuorum = voters - awaited >= protocol.writeQuorum(members);
+            decideAtNanos = hasQuorum ? Math.min(decideAtNanos, nowNanos + waitNanos) : NEVER;
+            if (nowNanos < decideAtNanos) {
+                return;
+            }
+        }
+        // The log time may have to break a tie.
+        boolean mayLackLogTime =
+                progress.role() == Role.CANDIDATE || (leads && !loop.apply().hasAppliedInheritedLog());
+        if (isConfirmed || agreeing == readings.size() || !mayLackLogTime) {
+            clock.decide(own, readings, voters);
+            close(members, isConfirmed || (awaited == 0 && agreeing == readings.size()), nowNanos);
+        }
+    }
+
+    private void close(Membership members, boolean isSettled, long nowNanos) {
+        isOpen = false;
+        nextRoundAtNanos = nowNanos + (isSettled ? PAUSE_NANOS : SHORT_PAUSE_NANOS);
+        validUntilNanos = nowNanos + VALID_NANOS;
+        checkedMillis = clock.checkedMillis(context.host().nanoTime());
+        if (alarm != null) {
+            alarm.clockDecided();
+        }
+        advice.forgetAllBut(members.voters());
+        advise();
+    }
+
+    private void advise() {
+        long group = clock.groupOffset().orElseThrow();
+        answers.forEach((peer, answer) ->
+                advice.measured(peer, Duration.ofMillis(answer.reading().aheadOf(group))));
+        advice.logNews();
+    }
+
+    @Override
+    protected boolean handles(Envelope.Kind kind) {
+        return kind == Envelope.Kind.CLOCK;
+    }
+
+    /** Answers a question, or records an answer. */
+    @Override
+    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+        ClockReading message =
+                Headers.parse(envelope.content(), ClockReading.parser()).header();
+        long askedAt = message.getAskedAtNanos();
+        long millis = message.getWallMillis();
+        if (!message.hasWallMillis()) {
+            send(from, message.toBuilder().setWallMillis(context.host().wallMillis()));
+        } else if (millis < -MILLIS_MAX || millis > MILLIS_MAX) {
+            throw new MalformedFrameException("a clock shows " + millis);
+        } else if (askedAt >= openedAtNanos && askedAt <= nowNanos && nowNanos - askedAt <= answerNanosMax) {
+            Reading reading = new Reading(GroupClock.offset(millis, nowNanos), GroupClock.offset(millis, askedAt));
+            answers.putIfAbsent(from, new Answer(reading, askedAt));
+            if (!isOpen) {
+                advise();
+            }
+        }
+    }
+
+    /** Records the version that a peer has reported. An older build would log a question as an invalid frame. */
+    @Override
+    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
+        if (!isOtherStorage && answersByVersion.put(from, Format.CLOCK_READINGS.isPartOf(envelope.version())) == null) {
+            askAtNanos = Long.MIN_VALUE;
+        }
+    }
+
+    /** Forgets the version of a peer, because it may return with another build. */
+    @Override
+    protected void onDisconnect(PeerId peer, long nowNanos) {
+        answersByVersion.remove(peer);
+    }
+
+    @Override
+    protected State state() {
+        if (loop.isLeader() && !isChecked() && !rests) {
+            return State.BUSY;
+        }
+        return leadsOrSeeks ? State.WATCHING : State.IDLE;
+    }
+
+    @Override
+    protected long dueAt(long nowNanos) {
+        return isOpen && decideAtNanos > nowNanos ? decideAtNanos : NEVER;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return pollWhile(leads && !isChecked() && loop.clock().isRunning(), nowNanos);
+    }
+}

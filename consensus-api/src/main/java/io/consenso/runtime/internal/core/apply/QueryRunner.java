@@ -1,0 +1,303 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.core.apply;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.DiskState;
+import io.consenso.ReplicatedState;
+import io.consenso.runtime.internal.core.request.CallbackTurns;
+import io.consenso.runtime.internal.core.request.LocalRequests;
+import io.consenso.runtime.internal.core.request.Read;
+import io.consenso.runtime.internal.core.request.Reads;
+import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
+import java.io.IOError;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers queries when the state machine has applied the entries that they must see. Queries on a view
+ * then run on other lanes. Apply lane only.
+ */
+final class QueryRunner {
+    private final ReplicatedState machine;
+    private final Optional<DiskState> disk;
+
+    /** Null if the state machine has none. */
+    private final @Nullable Views views;
+
+    private final ParallelQueries parallel;
+    private final LocalRequests requests;
+    private final Reads reads;
+    private final Host host;
+    private final Callbacks callbacks;
+    private final BooleanSupplier isEnding;
+    private final Consumer<Throwable> fault;
+    private final Runnable sliceEnded;
+    private final PriorityQueue<Granted> granted = new PriorityQueue<>();
+    private final QuerySlices slices = new QuerySlices();
+    private final BiConsumer<Read, Bytes> completing = this::complete;
+    private final BiConsumer<Read, Throwable> failing = this::fail;
+
+    private record Granted(long atIndex, List<Read> queries) implements Comparable<Granted> {
+        @Override
+        public int compareTo(Granted other) {
+            return Long.compare(atIndex, other.atIndex);
+        }
+    }
+
+    /**
+     * @param isEnding whether the state machine must not be called any more
+     * @param fault halts the replica, on any thread
+     * @param sliceEnded calls {@link #beginSlice} and {@link #serveUpTo} after the work that waits for the lane
+     */
+    QueryRunner(
+            ReplicaContext context,
+            ReplicatedState machine,
+            Optional<Views> views,
+            LocalRequests requests,
+            BooleanSupplier isEnding,
+            Consumer<Throwable> fault,
+            Runnable sliceEnded) {
+        this.machine = machine;
+        disk = machine.feature(DiskState.class);
+        this.views = views.orElse(null);
+        parallel = new ParallelQueries(context);
+        this.requests = requests;
+        reads = requests.reads();
+        host = context.node().host();
+        callbacks = context.callbacks();
+        this.isEnding = isEnding;
+        this.fault = fault;
+        this.sliceEnded = sliceEnded;
+    }
+
+    void add(long atIndex, List<Read> queries) {
+        granted.add(new Granted(atIndex, queries));
+    }
+
+    /**
+     * Answers the queries that wait for this index or a lower one. A replica that renews leases stops at the end of
+     * one of the {@link QuerySlices}. Call {@link #deliver} afterwards.
+     */
+    void serveUpTo(long appliedIndex) {
+        CallbackTurns turns = requests.turns();
+        while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {
+            List<Read> queries = granted.remove().queries();
+            if (turns == null) {
+                requests.batch(() -> answerAll(queries, appliedIndex));
+            } else {
+                slices.add(queries);
+            }
+        }
+        if (turns != null && slices.hasNext()) {
+            requests.batch(() -> answerSlice(turns, appliedIndex));
+        }
+    }
+
+    private void answerAll(List<Read> queries, long appliedIndex) {
+        for (int i = 0; i < queries.size(); i++) {
+            answer(queries.get(i), appliedIndex);
+        }
+    }
+
+    /** The waits for callbacks do not count, because they have a limit of their own. */
+    private void answerSlice(CallbackTurns turns, long appliedIndex) {
+        while (slices.hasNext()) {
+            turns.runIfDue();
+            long start = host.nanoTime();
+            Read read = slices.next();
+            answer(read, appliedIndex);
+            if (slices.spend(read, host.nanoTime() - start)) {
+                sliceEnded.run();
+            }
+        }
+    }
+
+    void beginSlice() {
+        slices.beginSlice();
+    }
+
+    /** Completes the futures whose answers wait for a turn of the callbacks. */
+    void deliver() {
+        CallbackTurns turns = requests.turns();
+        if (turns != null) {
+            turns.run();
+        }
+    }
+
+    private void answer(Read read, long appliedIndex) {
+        if (isEnding.getAsBoolean()) {
+            refuse(read);
+        } else if (read.future().isDone()) {
+            reads.leave(read);
+        } else if (views == null || read.isBarrier()) {
+            answerFromState(read);
+        } else {
+            answerFromView(views, read, appliedIndex);
+        }
+    }
+
+    private void answerFromState(Read read) {
+        reads.leave(read);
+        Bytes reply;
+        try {
+            reply = read.runOn(machine);
+        } catch (Throwable t) {
+            endOnApplyLane(read, t, 0, failing);
+            return;
+        }
+        endOnApplyLane(read, reply, lengthOf(reply), completing);
+    }
+
+    private void answerFromView(Views all, Read read, long appliedIndex) {
+        try {
+            parallel.submit(new ViewQuery(read, all.acquire(appliedIndex)));
+        } catch (Throwable t) {
+            reads.leave(read);
+            endOnApplyLane(read, t, 0, failing);
+        }
+    }
+
+    /**
+     * Ends a query. If the replica renews leases, keeps callbacks off the calling lane, because the holders need it. Otherwise
+     * allocates nothing.
+     */
+    private <T> void endOnApplyLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
+        CallbackTurns turns = requests.turns();
+        if (turns != null && read.isOfApplication()) {
+            turns.addAnswer(read, bytes, () -> ending.accept(read, outcome));
+        } else {
+            ending.accept(read, outcome);
+        }
+    }
+
+    /** Does the same for the query of a view. Returns whether the lane has waited for callbacks. */
+    private <T> boolean endOnQueryLane(Read read, T outcome, int bytes, BiConsumer<Read, T> ending) {
+        CallbackTurns turns = requests.turns();
+        if (turns != null && read.isOfApplication()) {
+            return turns.passAnswer(read, bytes, () -> ending.accept(read, outcome));
+        }
+        ending.accept(read, outcome);
+        return false;
+    }
+
+    /** A state machine may return null by mistake. */
+    private static int lengthOf(@Nullable Bytes reply) {
+        return reply == null ? 0 : reply.length();
+    }
+
+    private void complete(Read read, Bytes reply) {
+        if (!haltsForDisk(read)) {
+            read.measure(requests.counts().queries(), host);
+            Surroundings.isolate(Read::complete, read, reply);
+        }
+    }
+
+    /** A query changes nothing, so the state is valid whatever it has thrown. */
+    private void fail(Read read, Throwable thrown) {
+        if (!haltsForDisk(read)) {
+            Surroundings.isolate(() -> read.fail(thrown));
+        }
+    }
+
+    /** Returns whether the state has seen an error of its disk. If so, halts the replica and fails the query. */
+    private boolean haltsForDisk(Read read) {
+        Optional<IOException> error = disk.flatMap(DiskState::diskError);
+        if (error.isEmpty()) {
+            return false;
+        }
+        IOError cause = new IOError(error.get());
+        fault.accept(cause);
+        callbacks.fail(
+                read.future(), new ConsensusException.Halted("the disk of this replica has failed: " + cause, cause));
+        return true;
+    }
+
+    /** A query that runs beside the apply lane. */
+    private final class ViewQuery implements ParallelQueries.Query {
+        private final Read read;
+        private final Views.Shared view;
+
+        ViewQuery(Read read, Views.Shared view) {
+            this.read = read;
+            this.view = view;
+        }
+
+        @Override
+        public Read read() {
+            return read;
+        }
+
+        @Override
+        public boolean run() {
+            reads.leave(read);
+            Bytes reply;
+            try {
+                // The view is released first, because a callback may close the replica.
+                try {
+                    reply = read.future().isDone() ? Bytes.EMPTY : view.call(read::runOn);
+                } finally {
+                    view.release();
+                }
+            } catch (Throwable t) {
+                return endOnQueryLane(read, t, 0, failing);
+            }
+            return endOnQueryLane(read, reply, lengthOf(reply), completing);
+        }
+
+        @Override
+        public void drop() {
+            view.release();
+            if (isEnding.getAsBoolean()) {
+                refuse(read);
+            } else {
+                // It is cancelled, or the loop fails it for its deadline.
+                reads.leave(read);
+            }
+        }
+    }
+
+    private void refuse(Read read) {
+        reads.leave(read);
+        callbacks.fail(read.future(), ReplicaContext.closedFault());
+    }
+
+    /** Removes queries whose deadline passed while they waited for their index. */
+    void dropLate(long nowNanos) {
+        parallel.dropLate(nowNanos);
+        slices.take(read -> read.isOver(nowNanos)).forEach(reads::leave);
+        granted.removeIf(waiting -> {
+            boolean isOver = waiting.queries().stream().allMatch(read -> read.isOver(nowNanos));
+            if (isOver) {
+                waiting.queries().forEach(reads::leave);
+            }
+            return isOver;
+        });
+    }
+
+    void refuseAll() {
+        slices.take(read -> true).forEach(this::refuse);
+        granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
+        granted.clear();
+        parallel.stop();
+    }
+
+    /** Waits for the queries that run beside the apply lane. Any thread. */
+    void close() {
+        parallel.close();
+        CallbackTurns turns = requests.turns();
+        if (turns != null) {
+            turns.close();
+        }
+    }
+}

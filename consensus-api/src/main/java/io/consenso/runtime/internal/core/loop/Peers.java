@@ -1,0 +1,106 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.core.loop;
+
+import io.consenso.Bytes;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.WriteCounts;
+import io.consenso.runtime.internal.wire.Envelope;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the core remembers of each peer whose engine has spoken: its last envelope, and when it was heard. Loop lane only.
+ *
+ * <p>Most envelopes of a peer differ from the previous one only in the write counts. They would pass the same checks and
+ * tell the tasks nothing new, so they skip both. A task that forgets what an envelope has said, or waits for the next
+ * frame, calls {@link #recheck}.
+ */
+public final class Peers {
+    private final PeerStorages storages;
+    private Peer[] known = {};
+    private int revision;
+
+    static final class Peer {
+        private final PeerId id;
+        private final long storageId;
+        private final WriteCounts.Seen count;
+
+        /** Null if the next envelope must be checked. */
+        private Envelope.@Nullable Constants envelope;
+
+        private long heardAt;
+
+        private Peer(PeerId id, long storageId, WriteCounts.Seen count) {
+            this.id = id;
+            this.storageId = storageId;
+            this.count = count;
+        }
+
+        /** Records a frame of the engine. */
+        void heard(Bytes frame, long engineNanos) {
+            count.heard(storageId, Envelope.ownCount(frame));
+            heardAt = engineNanos;
+        }
+    }
+
+    Peers(PeerStorages storages) {
+        this.storages = storages;
+    }
+
+    /** Returns when the engine of the peer was last heard, on the {@link EngineClock}, or {@link Long#MIN_VALUE}. */
+    public long heardAt(PeerId id) {
+        int place = placeOf(id);
+        return place < known.length ? known[place].heardAt : Long.MIN_VALUE;
+    }
+
+    /** Lets the next envelope of this peer reach {@link LoopTask#onEnvelope}, even if it has no news. */
+    public void recheck(PeerId id) {
+        int place = placeOf(id);
+        if (place < known.length) {
+            known[place].envelope = null;
+        }
+    }
+
+    public void recheckAll() {
+        revision = storages.revision();
+        for (Peer peer : known) {
+            peer.envelope = null;
+        }
+    }
+
+    /** Returns the sender if the frame is for the engine or has forwarded commands, and its envelope has no news. */
+    @Nullable
+    Peer findUnchanged(PeerId from, Bytes frame) {
+        int place = placeOf(from);
+        Envelope.Constants last = place < known.length ? known[place].envelope : null;
+        return last != null && revision == storages.revision() && last.matches(frame) ? known[place] : null;
+    }
+
+    /** Records a frame of the engine that has passed the checks. */
+    void remember(PeerId from, Bytes frame, long storageId, WriteCounts.Seen count, long engineNanos) {
+        if (revision != storages.revision()) {
+            recheckAll();
+        }
+        Peer peer = new Peer(from, storageId, count);
+        peer.envelope = Envelope.Constants.of(frame);
+        peer.heardAt = engineNanos;
+        int place = placeOf(from);
+        known = place < known.length ? known : Arrays.copyOf(known, place + 1);
+        known[place] = peer;
+    }
+
+    void retain(Membership members) {
+        known = Arrays.stream(known).filter(peer -> members.contains(peer.id)).toArray(Peer[]::new);
+    }
+
+    private int placeOf(PeerId id) {
+        int place = 0;
+        while (place < known.length && !known[place].id.equals(id)) {
+            place++;
+        }
+        return place;
+    }
+}

@@ -1,0 +1,125 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.core.loop;
+
+import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.log.FrameSender;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.wire.DigestSample;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.spi.Frame;
+import io.consenso.spi.Log;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the result of a poll in the order that durability demands: appends to the log in memory, sends the messages
+ * that need no write, writes, and then sends the other messages. Loop lane only.
+ *
+ * @param <M> the engine's message type
+ */
+public final class ReadyExecutor<M> {
+    private final ReplicaLog log;
+    private final FrameSender frames;
+    private final LoopLane lane;
+    private final LoopTasks tasks;
+    private final EngineClock clock;
+    private final CurrentEngine<M> current;
+    private final EngineFactory<M> protocol;
+    private final Function<M, Frame> encoding;
+    private final Function<Ready.Send<M>, FrameSender.Prepared<M>> preparingNow;
+    private final CommitNotices<M> notices;
+    private final Consumer<Throwable> writeFailed;
+    private @Nullable List<FrameSender.Prepared<?>> ofTasks;
+
+    ReadyExecutor(ReplicaLoop<M> loop, Consumer<Throwable> writeFailed) {
+        this.writeFailed = writeFailed;
+        log = loop.log();
+        frames = loop.frames();
+        lane = loop.lane();
+        tasks = loop.tasks();
+        clock = loop.clock();
+        current = loop.current();
+        protocol = loop.setup().engine();
+        encoding = protocol.codec()::encode;
+        preparingNow = message -> prepare(message, log.durableCount());
+        notices = new CommitNotices<>(protocol, frames);
+    }
+
+    void execute(Ready<M> ready, long nowNanos) {
+
+        tasks.beforeMessages(ready, nowNanos);
+        Log.Batch change = log.append(ready);
+        notices.send(ready.sendNow(), preparingNow, nowNanos);
+        write(ready, change);
+        clock.setDueAt(ready.wakeAtNanos());
+        current.polled(ready.progress());
+    }
+
+    /** Sends a frame of a task when the changes of the current poll, and all earlier ones, are durable. */
+    public void sendAfterWrite(FrameSender.Prepared<?> frame) {
+        ofTasks = ofTasks == null ? new ArrayList<>() : ofTasks;
+        ofTasks.add(frame);
+    }
+
+    private FrameSender.Prepared<M> prepare(Ready.Send<M> message, long writeCount) {
+        byte last = Envelope.lastByte(clock.slowdown(), (byte) tasks.flagsFor(message.to()));
+        FrameSender.Prepared<M> frame = frames.prepare(message, encoding, writeCount, last);
+        // The next entries may replace a commit notice.
+        DigestSample sample = protocol.isCommitNotice(message.message()) ? null : tasks.digestFor(message.to());
+        return sample == null ? frame : frame.with(sample);
+    }
+
+    /** Returns the frames that depend on the writes so far. */
+    private List<FrameSender.Prepared<?>> promises(List<Ready.Send<M>> messages) {
+        if (ofTasks == null && messages.size() <= 1) {
+            return messages.isEmpty() ? List.of() : List.of(prepare(messages.get(0), log.writeCount()));
+        }
+        List<FrameSender.Prepared<?>> promises = new ArrayList<>();
+        messages.forEach(message -> promises.add(prepare(message, log.writeCount())));
+        if (ofTasks != null) {
+            promises.addAll(ofTasks);
+            ofTasks = null;
+        }
+        return promises;
+    }
+
+    /** Writes the changes. Sends messages that depend on them after these and all earlier changes are durable. */
+    private void write(Ready<M> ready, Log.Batch change) {
+        List<FrameSender.Prepared<?>> promises = promises(ready.sendAfterPersist());
+        if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {
+            frames.send(promises);
+            return;
+        }
+        long batch = ready.batch();
+        long count = log.writeCount();
+        boolean engineWrote = !ready.persist().isEmpty();
+        // A leader handles the answers of its followers while it writes.
+        log.write(change, current.progress().role() == Role.LEADER, writeFailed, () -> {
+            frames.send(promises);
+            lane.submit(() -> persisted(batch, count, engineWrote));
+        });
+    }
+
+    private void persisted(long batch, long count, boolean engineWrote) {
+        log.persisted(batch, count);
+        if (engineWrote) {
+            current.get().persisted(batch);
+        }
+    }
+
+    /** Sends the delayed commit notices, because a follower waits for them. */
+    public void sendCommitNotices() {
+        notices.endSeries();
+    }
+
+    /** Returns when the loop must run for delayed messages. */
+    long wakeAt() {
+        return notices.wakeAt();
+    }
+}

@@ -1,0 +1,151 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.health;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.loop.EnvelopeFields;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.quiescence.Pacing;
+import io.consenso.runtime.internal.space.DiskSpace;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Counts on the leader how many more voters may fail. It needs no frames of its own: each frame of the engine says
+ * whether its sender can take part.
+ *
+ * <p>A silent voter counts for three election timeouts on the clock of the engine, so for longer while many groups are
+ * awake. In a sleeping group, it counts until its connection ends.
+ */
+public final class FailureTolerance extends LoopTask implements EnvelopeFields {
+    /** The sender knows no leader, has not caught up after a start or a snapshot, is in a dispute, or its disk hangs. */
+    public static final int UNFIT = 4;
+
+    private static final int SILENT_TIMEOUTS = 3;
+
+    private final ReplicaContext context;
+    private final EngineFactory<?> protocol;
+    private final Pacing pacing;
+    private final DiskSpace space;
+    private final BooleanSupplier isSound;
+    private final Map<PeerId, Report> reports = new ConcurrentHashMap<>();
+    private boolean isFit;
+    private volatile int tolerated;
+
+    /** @param isOld whether the peer reports a version of the library that lacks {@link Format#MEMBER_CALLS} */
+    private record Report(boolean isFit, boolean isOld, long heardAt) {}
+
+    /**
+     * Creates the task.
+     *
+     * @param isSound whether this replica has caught up, and its state is not disputed
+     */
+    public FailureTolerance(ReplicaLoop<?> loop, Pacing pacing, DiskSpace space, BooleanSupplier isSound) {
+        super(loop);
+        this.pacing = pacing;
+        this.space = space;
+        this.isSound = isSound;
+        context = loop.context();
+        protocol = loop.setup().engine();
+    }
+
+    /** Returns the count from the last time at which this replica led. Any thread. */
+    public int tolerated() {
+        return tolerated;
+    }
+
+    /** Returns whether the peer is known to have an older build, or to be held at its version. Any thread. */
+    public boolean isOld(PeerId peer) {
+        Report report = reports.get(peer);
+        return report != null && report.isOld();
+    }
+
+    /** An older build would take the flag for a lack of space, and use no lease meanwhile. */
+    @Override
+    public int flagsFor(PeerId to) {
+        return isFit || isOld(to) ? 0 : UNFIT;
+    }
+
+    @Override
+    protected State state() {
+        return isFit && loop.clock().isRunning() ? State.IDLE : State.WATCHING;
+    }
+
+    /** No event reports that a voter is silent, or that the disk hangs. */
+    @Override
+    protected long dueAt(long nowNanos) {
+        return loop.clock().nextSampleAt(nowNanos);
+    }
+
+    /** Only a member with the whole log agrees to sleep. */
+    @Override
+    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
+        if (!isOtherStorage && (envelope.kind() == Envelope.Kind.ENGINE || envelope.kind() == Envelope.Kind.ASLEEP)) {
+            boolean isOld = !Format.MEMBER_CALLS.isPartOf(envelope.version());
+            reports.put(
+                    from,
+                    new Report(
+                            (envelope.disks().space() & UNFIT) == 0,
+                            isOld,
+                            loop.clock().time(nowNanos)));
+            activate();
+        }
+    }
+
+    @Override
+    protected void onDisconnect(PeerId peer, long nowNanos) {
+        reports.remove(peer);
+    }
+
+    @Override
+    protected void beforeMessages(Ready<?> ready, long nowNanos) {
+        isFit = isSound.getAsBoolean()
+                && ready.progress().leader().isPresent()
+                && !context.node().log().isWritingSince(nowNanos - ReplicaContext.HANGING_NANOS);
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        if (progress.role() == Role.LEADER) {
+            Membership members = progress.membership();
+            long heardSince =
+                    loop.clock().time(nowNanos) - SILENT_TIMEOUTS * loop.setup().timeoutNanos();
+            int afterChange = members.change()
+                    .filter(Membership.Change::isDecided)
+                    .map(change -> spare(new Membership(change.voters(), new TreeSet<>()), heardSince))
+                    .orElse(Integer.MAX_VALUE);
+            tolerated = Math.max(0, Math.min(spare(members, heardSince), afterChange));
+        }
+    }
+
+    /** A witness counts like any voter, because each write quorum contains a voter with data. */
+    private int spare(Membership members, long heardSince) {
+        int able = 0;
+        for (PeerId voter : members.voters()) {
+            able += takesPart(voter, heardSince) && !space.isLow(voter) ? 1 : 0;
+        }
+        return able - Math.max(protocol.writeQuorum(members), protocol.electionQuorum(members));
+    }
+
+    private boolean takesPart(PeerId voter, long heardSince) {
+        if (voter.equals(context.self())) {
+            return isFit;
+        }
+        Report report = reports.get(voter);
+        return report != null
+                && report.isFit()
+                && Math.max(report.heardAt(), loop.peers().heardAt(voter)) >= heardSince
+                && !pacing.isSilent(voter);
+    }
+}

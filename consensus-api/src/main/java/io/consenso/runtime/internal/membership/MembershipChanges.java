@@ -1,0 +1,105 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.membership;
+
+import io.consenso.ConsensusException;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.bootstrap.Bootstrap;
+import io.consenso.runtime.internal.bootstrap.GroupFormation;
+import io.consenso.runtime.internal.bootstrap.Hello;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.version.VersionAgreement;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Passes changes of the members to the engine: those that are requested, missing storage ids, and replaced disks. */
+public final class MembershipChanges extends LoopTask {
+    private final MembershipRequests changes;
+    private final StorageNaming naming;
+    private final DiskReplacementRequests replacements;
+
+    /**
+     * Creates the task.
+     *
+     * @param takeOver begins to make this replica the only member, and returns whether it could
+     */
+    public MembershipChanges(
+            ReplicaLoop<?> loop, Bootstrap bootstrap, VersionAgreement versions, BooleanSupplier takeOver) {
+        super(loop);
+        ReplicaContext context = loop.context();
+        StoredState stored = loop.log().stored();
+        GroupFormation formation = bootstrap.formation();
+        EngineFactory<?> protocol = loop.setup().engine();
+        changes = new MembershipRequests(
+                context, stored, formation.invitations(), protocol, versions, loop.apply()::version);
+        naming = new StorageNaming(stored.peers(), formation, versions, loop.apply()::version);
+        replacements = new DiskReplacementRequests(context, protocol, loop.log(), formation, this::change, takeOver);
+        bootstrap.onHello(this::onHello);
+    }
+
+    /** Changes the members of the group; see {@link MembershipRequests.Request}. Any thread. */
+    public CompletableFuture<Membership> change(Membership requested, Optional<PeerId> returning, boolean isForced) {
+        CompletableFuture<Membership> future = new CompletableFuture<>();
+        long deadline = loop.context().deadline(loop.context().host().nanoTime());
+        try {
+            changes.add(new MembershipRequests.Request(requested, returning, isForced, future, deadline));
+            announce();
+        } catch (ConsensusException refused) {
+            future.completeExceptionally(refused);
+        }
+        return future;
+    }
+
+    /** Returns whether a caller waits for a change. */
+    public boolean isRequested() {
+        return !changes.isIdle();
+    }
+
+    private void onHello(Hello hello) {
+        naming.onGreeting(hello, loop.progress());
+        replacements.onGreeting(hello, loop.progress(), changes.isSubmitted());
+    }
+
+    @Override
+    protected State state() {
+        return changes.isIdle() && naming.isIdle() ? State.IDLE : State.BUSY;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return pollWhile(state() == State.BUSY, nowNanos);
+    }
+
+    @Override
+    protected void afterProposals(long nowNanos) {
+        Progress progress = loop.progress();
+        boolean knowsVersion = loop.apply().hasAppliedInheritedLog();
+        replacements.proceed(progress, changes.isSubmitted());
+        if (isRequested()) {
+            // A change invites processes, needs fresh reports of the versions, and runs at full speed.
+            loop.activateAll();
+            loop.peers().recheckAll();
+            if (knowsVersion) {
+                changes.start(loop.engine(), progress);
+            }
+        }
+        naming.start(loop.engine(), progress, knowsVersion && !changes.isSubmitted());
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        changes.afterPoll(progress, nowNanos);
+    }
+
+    @Override
+    protected void onStop(ConsensusException.Halted reason) {
+        changes.close(reason);
+    }
+}

@@ -1,0 +1,211 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.repair;
+
+import io.consenso.ForeignText;
+import io.consenso.LogPosition;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.IdleEngine;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.divergence.DigestComparison;
+import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.spi.Log;
+import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Suspends the engine for a {@link Repair} or a {@link Takeover}, and starts a new one afterwards. It also helps peers
+ * that repair their data.
+ *
+ * @param <M> the engine's message type
+ */
+public final class Repairs<M> extends LoopTask {
+    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.loop.CurrentEngine");
+
+    private final CurrentEngine<M> current;
+    private final ReplicaLog log;
+    private final ApplyLane apply;
+    private final Snapshots snapshots;
+    private final DigestComparison digests;
+    private final StoredDamage damage;
+    private final SnapshotSupplier supplier;
+    private final Holds.Hold hold;
+    private volatile @Nullable Repair<M> repair;
+
+    public Repairs(ReplicaLoop<M> loop, Snapshots snapshots, DigestComparison digests) {
+        super(loop);
+        this.snapshots = snapshots;
+        this.digests = digests;
+        current = loop.current();
+        log = loop.log();
+        apply = loop.apply();
+        damage = new StoredDamage(loop.context(), loop.setup(), log, snapshots.store());
+        supplier = new SnapshotSupplier(loop.context(), loop.setup(), loop.frames(), log, apply, snapshots.demand());
+        hold = loop.holds().create("the repair of damaged data", Holds.Scope.APPLYING);
+        apply.onUnreadableEntry(this::reportUnreadable);
+        snapshots.onStateDamaged(this::onStateDamaged);
+    }
+
+    /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
+    public Optional<String> describe() {
+        return Optional.ofNullable(repair).map(Repair::describe);
+    }
+
+    /** Throws if the storage has damage that cannot be repaired. */
+    @Override
+    protected void onStart() throws IOException {
+        Optional<StoredDamage.Peers> peers = damage.atStart(current.restored());
+        try {
+            if (peers.isEmpty()) {
+                current.beginIfMember();
+            }
+        } catch (UncheckedIOException e) {
+            peers = Optional.of(damage.atStart(current.restored()).orElseThrow(() -> e));
+        }
+        peers.ifPresent(this::beginRepair);
+    }
+
+    private void onStateDamaged(String cause) {
+        // In this order, because a repair may end now. The loop begins one, or halts if no peer has the data.
+        if (repair == null && snapshots.store().isStateDamaged()) {
+            reportUnreadable(new UncheckedIOException(new IOException(cause)));
+        }
+    }
+
+    /** Lets the loop fail as if it had read the entry itself. Any thread. */
+    private void reportUnreadable(UncheckedIOException cause) {
+        submit(() -> {
+            // A repair may have replaced the entry in the meantime.
+            if (repair == null) {
+                throw cause;
+            }
+        });
+    }
+
+    /** Begins or continues a repair. Returns false if no snapshot can replace the entry. */
+    @Override
+    protected boolean onUnreadableLog() {
+        damage.forgetFindings();
+        StoredDamage.Peers peers = damage.peersIn(loop.progress().membership());
+        boolean isRepairable =
+                repair == null ? damage.isRepairable(apply.appliedIndex(), peers) : repair.coversNewDamage();
+        if (!damage.isInLog() || !isRepairable) {
+            return false;
+        }
+        if (repair == null) {
+            beginRepair(peers);
+        }
+        return true;
+    }
+
+    private void beginRepair(StoredDamage.Peers peers) {
+        Repair<M> begun = new Repair<>(loop, damage, snapshots.demand(), peers);
+        hold.set(true);
+        current.suspend(begun);
+        repair = begun;
+    }
+
+    /**
+     * Begins to make this replica the only member, under its own storage id. The engine must have been polled since its
+     * last input. Returns false if that is not possible at the moment.
+     *
+     * @throws UnsupportedOperationException if the engine cannot continue alone
+     */
+    public boolean takeOver() {
+        if (current.get() instanceof IdleEngine || !findSnapshot()) {
+            return current.get() instanceof Takeover;
+        }
+        EngineFactory.Boot boot = current.boot(log.tail());
+        Log.Batch change =
+                loop.setup().engine().continueAlone(boot, log.stored().storageId());
+        current.suspend(new Takeover<>(log, change, loop.progress(), boot.nowNanos()));
+        return true;
+    }
+
+    /** Selects the newest snapshot for the next engine, unless it is damaged or still being restored. */
+    private boolean findSnapshot() {
+        Optional<SnapshotMeta> newest = snapshots.store().latest().map(SnapshotStore.Stored::meta);
+        long index = newest.map(SnapshotMeta::index).orElse(0L);
+        boolean isUsable = log.tail().floor().index() <= index && index <= current.handedToApply();
+        if (isUsable) {
+            current.setRestored(newest);
+        }
+        return isUsable;
+    }
+
+    /** The substitute of the engine sets its own timer. */
+    @Override
+    protected State state() {
+        return current.isSuspended() ? State.BUSY : State.IDLE;
+    }
+
+    @Override
+    protected void beforeInputs() {
+        Repair<M> running = repair;
+        if (running != null && running.isFinished()) {
+            LOG.warn("{}: has repaired its data", loop.context().name());
+            current.setRestored(running.snapshot());
+            current.setHandedToApply(running.snapshot().map(SnapshotMeta::index).orElse(0L));
+            apply.forgetCommitIndex();
+            hold.set(false);
+            apply.proceed();
+            repair = null;
+            current.resume();
+        } else if (current.get() instanceof Takeover<M> takeover && takeover.isFinished()) {
+            findSnapshot();
+            current.resume();
+            // The state machine is ahead of the snapshot.
+            long index = current.handedToApply();
+            log.tail()
+                    .epochAt(index)
+                    .ifPresent(epoch -> current.get().committedElsewhere(new LogPosition(index, epoch)));
+        }
+    }
+
+    /** Appends the entries that a damaged peer needs. If that is not possible now, the peer asks again. */
+    @Override
+    protected void afterProposals(long nowNanos) {
+        for (long i = supplier.takeMissingEntries(log.tail().lastIndex()); i > 0 && loop.mayPropose(); i--) {
+            loop.batcher().proposeEmpty();
+        }
+    }
+
+    @Override
+    protected boolean handles(Envelope.Kind kind) {
+        return kind == Envelope.Kind.SNAPSHOT_REQUEST || kind == Envelope.Kind.SNAPSHOT_CHUNK;
+    }
+
+    @Override
+    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+        Repair<M> running = repair;
+        if (envelope.kind() == Envelope.Kind.SNAPSHOT_REQUEST) {
+            SnapshotRequest request =
+                    Headers.parse(envelope.content(), SnapshotRequest.parser()).header();
+            if (request.hasNeed() && digests.mayGiveSnapshot(from)) {
+                supplier.onNeed(from, request.getNeed(), current.get(), loop.progress(), current.isMember());
+            }
+        } else if (running != null) {
+            SnapshotChunk chunk =
+                    Headers.parse(envelope.content(), SnapshotChunk.parser()).header();
+            if (SnapshotSearch.isAnswer(chunk)) {
+                running.onAnswer(from, chunk);
+            }
+        }
+    }
+}

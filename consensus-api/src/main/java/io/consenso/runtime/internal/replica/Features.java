@@ -1,0 +1,134 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.replica;
+
+import io.consenso.runtime.internal.bootstrap.Bootstrap;
+import io.consenso.runtime.internal.bootstrap.RemovalNotices;
+import io.consenso.runtime.internal.check.CheckRequests;
+import io.consenso.runtime.internal.check.StateCheck;
+import io.consenso.runtime.internal.clock.ClockRounds;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.divergence.DigestComparison;
+import io.consenso.runtime.internal.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.divergence.IdleSeal;
+import io.consenso.runtime.internal.divergence.Outcomes;
+import io.consenso.runtime.internal.effects.StateEffects;
+import io.consenso.runtime.internal.feed.ConsumerProposals;
+import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.files.LiveDirectory;
+import io.consenso.runtime.internal.health.CatchUp;
+import io.consenso.runtime.internal.health.FailureTolerance;
+import io.consenso.runtime.internal.leadership.CommitWatch;
+import io.consenso.runtime.internal.leadership.LeadershipTransfer;
+import io.consenso.runtime.internal.membership.MembershipChanges;
+import io.consenso.runtime.internal.migration.MigrationTurn;
+import io.consenso.runtime.internal.migration.Migrations;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.quiescence.Pacing;
+import io.consenso.runtime.internal.repair.Repairs;
+import io.consenso.runtime.internal.snapshot.IntactSnapshots;
+import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.runtime.internal.space.DiskSpace;
+import io.consenso.runtime.internal.timer.GroupTimers;
+import io.consenso.runtime.internal.version.VersionAgreement;
+import io.consenso.runtime.internal.version.VersionProposals;
+import io.consenso.spi.SnapshotStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates the features of a replica, and plugs them into its core. The two lists in this class name them all. */
+final class Features {
+    final DiskSpace space;
+    final LeadershipTransfer transfer;
+    final CatchUp catchUp;
+    final ClockRounds clocks;
+    final DigestComparison digests;
+    final DivergenceGuard guard;
+    final StateEffects effects;
+    final Migrations migrations;
+    final CheckRequests checks;
+    final Snapshots snapshots;
+    final Bootstrap bootstrap;
+    final Repairs<?> repairs;
+    final MembershipChanges members;
+    final FailureTolerance tolerance;
+    private final ReplicaLoop<?> loop;
+    private final IntactSnapshots store;
+    private final StateCheck check;
+
+    /** Restores the newest snapshot between the two lists: the parts of the state take part, and tasks start from it. */
+    Features(ReplicaLoop<?> loop, IntactSnapshots store, Optional<SnapshotStore.Stored> newest) throws IOException {
+        this.loop = loop;
+        this.store = store;
+        ReplicaContext context = loop.context();
+        space = new DiskSpace(loop);
+        transfer = new LeadershipTransfer(loop, space);
+        catchUp = new CatchUp(loop);
+        clocks = new ClockRounds(loop);
+        digests = new DigestComparison(loop, catchUp, transfer);
+        Outcomes outcomes = digests.outcomes();
+        guard = outcomes.trust();
+        effects = new StateEffects(context, loop.apply(), outcomes, new GroupTimers(loop, clocks));
+        check = new StateCheck(loop, digests, effects);
+        checks = new CheckRequests(loop, check);
+        try {
+            migrations = new Migrations(context, loop.apply(), outcomes, effects.ofCommands());
+            snapshots = new Snapshots(loop, store, digests, check);
+            // Each part sees what the earlier ones have made of an entry or a version.
+            loop.apply()
+                    .register(List.of(outcomes, effects, effects.consumers(), migrations, check, snapshots.capture()));
+            snapshots.restoreAtStart(newest);
+
+            bootstrap = new Bootstrap(loop);
+            repairs = new Repairs<>(loop, snapshots, digests);
+            boolean isFounding = loop.log().tail().lastIndex() == 0;
+            var versions = new VersionAgreement(context.self(), context.version(), migrations::loggable, isFounding);
+            members = new MembershipChanges(loop, bootstrap, versions, repairs::takeOver);
+            Pacing pacing = new Pacing(loop, members::isRequested);
+            tolerance = new FailureTolerance(loop, pacing, space, digests::isSound);
+            loop.register(tasks(versions, pacing));
+            check.repeatDisputed();
+        } catch (Throwable t) {
+            // The restored sessions use the memory budget, and a state in files is open.
+            closeState();
+            throw t;
+        }
+    }
+
+    private List<LoopTask> tasks(VersionAgreement versions, Pacing pacing) {
+        return List.of(
+                bootstrap,
+                new RemovalNotices(loop),
+                snapshots.demand(),
+                snapshots.exchange(),
+                // These propose entries, which need the time. A migration and a seal must know of all other entries.
+                clocks,
+                new VersionProposals(loop, versions, members::isRequested, guard::mayRaiseVersion),
+                checks,
+                effects.timers(),
+                new ConsumerProposals(loop, effects.consumers(), space),
+                repairs,
+                new MigrationTurn(loop, migrations),
+                new IdleSeal(loop, digests.outcomes().seals()),
+                // After these, the engine may refuse proposals.
+                members,
+                space,
+                transfer,
+                new CommitWatch(loop, space, transfer, snapshots.transfer()::isRestoring),
+                // These judge the result of the others.
+                catchUp,
+                pacing,
+                tolerance,
+                digests);
+    }
+
+    /** Ends the apply lane, and closes what belongs to the state. */
+    void closeState() {
+        loop.apply().beginClose();
+        check.close();
+        loop.apply().close(() -> store.live().ifPresent(LiveDirectory::close));
+        effects.feed().ifPresent(Feed::close);
+    }
+}

@@ -1,0 +1,160 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.LogNeed;
+import io.consenso.spi.Frame;
+import io.consenso.spi.LogView;
+import io.consenso.spi.SnapshotStore.Stored;
+import io.consenso.spi.Storage.CompactionAdvice;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compacts the log after a snapshot, and later if the leader or the storage gives a reason. Loop lane only, unless a method
+ * says otherwise.
+ *
+ * <p>A long log stays only for a member that lacks it, and only the leader knows of such a member. Any other replica may
+ * lead when the member returns. So it keeps the long log until the leader has answered, or else until its next snapshot.
+ *
+ * <p>Entries that the storage would soon have to copy go without that question, also from the trailing log. The log that
+ * stays is longer than the snapshot, so a member that lacks more catches up sooner with the snapshot anyway.
+ */
+final class Compaction {
+    private static final ReplicaOptions DEFAULTS = ReplicaOptions.defaults();
+
+    private final ReplicaContext context;
+    private final LogView log;
+    private final Snapshots snapshots;
+    private final ApplyLane apply;
+    private final DivergenceGuard guard;
+    private final Sender sender;
+    private final LongSupplier commitIndex;
+    private @Nullable Taken asked;
+
+    /**
+     * A snapshot that this replica has taken.
+     *
+     * @param isEarly whether only an advice of the storage has caused it
+     * @param compactTo returns the last entry that may go, if no member lacks an entry up to the given index
+     */
+    record Taken(SnapshotMeta meta, boolean isEarly, LongUnaryOperator compactTo) {}
+
+    Compaction(ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard) {
+        this.snapshots = snapshots;
+        this.guard = guard;
+        context = loop.context();
+        log = loop.log().tail();
+        apply = loop.apply();
+        sender = loop.frames()::send;
+        commitIndex = loop.current()::handedToApply;
+    }
+
+    /** Works out what stays before the newest snapshot. Snapshot lane, because it may read the free space of the disk. */
+    Taken describe(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
+        long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
+        long stateBytes = snapshots.store().latest().map(Stored::length).orElse(0L);
+        long bytesMax = context.hasDefaultTrailing()
+                ? kept.large()
+                        .bytesMax(
+                                stateBytes, () -> context.storage().stateDisk().availableBytes())
+                : 0;
+        return new Taken(
+                meta,
+                kept.isEarly(),
+                replicated -> Math.min(compactTo, kept.large().from(bytesMax, replicated)));
+    }
+
+    void snapshotTaken(Engine<?> engine, Progress progress, Taken taken) {
+        boolean mayAsk = progress.role() != Role.LEADER && Format.LOG_NEEDS.isPartOf(apply.version());
+        long index = taken.compactTo().applyAsLong(mayAsk ? 0 : engine.replicatedIndex());
+        asked = null;
+        if (mayAsk && index < taken.compactTo().applyAsLong(Long.MAX_VALUE)) {
+            asked = taken;
+            LogNeed.Builder question =
+                    LogNeed.newBuilder().setSnapshotIndex(taken.meta().index());
+            progress.leader().ifPresent(leader -> send(leader, question));
+        }
+        // The advice for an early snapshot may be minutes old.
+        engine.snapshotTaken(taken.meta(), taken.isEarly() ? Math.min(index, unneeded(engine)) : index);
+    }
+
+    /** Handles a question or an answer. */
+    void receive(Engine<?> engine, Progress progress, PeerId from, LogNeed need) {
+        Taken taken = asked;
+        if (!need.hasReplicatedIndex()) {
+            if (progress.role() == Role.LEADER) {
+                send(from, need.toBuilder().setReplicatedIndex(engine.replicatedIndex()));
+            }
+        } else if (taken != null && taken.meta().index() == need.getSnapshotIndex()) {
+            asked = null;
+            compactLater(engine, taken.compactTo().applyAsLong(need.getReplicatedIndex()));
+        }
+    }
+
+    /** Returns false if the application has chosen how much log stays, or has asked for rarer snapshots. Any thread. */
+    boolean followsAdvice() {
+        return context.hasDefaultTrailing()
+                && context.options().snapshotEntries() <= DEFAULTS.snapshotEntries()
+                && context.options().snapshotBytes() <= DEFAULTS.snapshotBytes();
+    }
+
+    /** Drops the advised entries, if necessary after a snapshot that is not due yet. */
+    void onAdvice(Engine<?> engine, CompactionAdvice advice) {
+        Optional<Stored> newest = snapshots.store().latest();
+        if (newest.map(Stored::length).orElse(0L) > advice.snapshotBytesMax()) {
+            return;
+        }
+        long index = advice.index();
+        compactLater(engine, index);
+        boolean isCovered =
+                newest.filter(stored -> stored.meta().index() >= index).isPresent();
+        // A snapshot pays only if it also covers the entries that are advised next.
+        if (!isCovered && index <= unneeded(engine) && reached() - index >= (log.lastIndex() - index) / 2) {
+            snapshots.takeEarly(index);
+        }
+    }
+
+    /** Drops unneeded entries up to this one. The snapshot may have been damaged or replaced since it was taken. */
+    private void compactLater(Engine<?> engine, long index) {
+        long compactTo = Math.min(index, unneeded(engine));
+        snapshots
+                .store()
+                .latest()
+                .map(Stored::meta)
+                .filter(meta -> meta.index() <= reached())
+                .ifPresent(meta -> engine.snapshotTaken(meta, Math.min(compactTo, meta.index())));
+    }
+
+    /** Returns the index up to which no peer is known to need the log. In a dispute, peers get no snapshot instead. */
+    private long unneeded(Engine<?> engine) {
+        return guard.isUndisputed()
+                ? Math.min(engine.replicatedIndex(), snapshots.server().servedIndex(0))
+                : 0;
+    }
+
+    /** A fetched snapshot after this index is not restored and installed yet. */
+    private long reached() {
+        return Math.min(commitIndex.getAsLong(), apply.appliedIndex());
+    }
+
+    private void send(PeerId to, LogNeed.Builder need) {
+        sender.send(to, Envelope.Kind.LOG_NEED, Frame.of(Headers.encode(need.build())));
+    }
+}

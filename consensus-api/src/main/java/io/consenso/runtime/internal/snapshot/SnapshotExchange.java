@@ -1,0 +1,93 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.Inbox;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.divergence.DigestComparison;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.LogNeed;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.spi.MalformedFrameException;
+import java.util.Optional;
+
+/** Fetches the snapshot that the engine needs, and passes on the frames about snapshots, within the memory of the inbox. */
+final class SnapshotExchange extends LoopTask {
+    private final Snapshots snapshots;
+    private final Compaction compaction;
+    private final DigestComparison digests;
+    private final Inbox inbox;
+
+    SnapshotExchange(ReplicaLoop<?> loop, Snapshots snapshots, Compaction compaction, DigestComparison digests) {
+        super(loop);
+        this.snapshots = snapshots;
+        this.compaction = compaction;
+        this.digests = digests;
+        inbox = loop.lane().inbox();
+    }
+
+    @Override
+    protected State state() {
+        return loop.progress().fetch().isPresent() ? State.BUSY : State.IDLE;
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        boolean isFull = loop.context().node().log().space().isFull();
+        snapshots.transfer().want(isFull ? Optional.empty() : progress.fetch());
+    }
+
+    @Override
+    protected boolean handles(Envelope.Kind kind) {
+        return kind == Envelope.Kind.SNAPSHOT_REQUEST
+                || kind == Envelope.Kind.SNAPSHOT_CHUNK
+                || kind == Envelope.Kind.LOG_NEED;
+    }
+
+    @Override
+    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+        Bytes content = envelope.content();
+        switch (envelope.kind()) {
+            case SNAPSHOT_REQUEST ->
+                onRequest(from, Headers.parse(content, SnapshotRequest.parser()).header());
+            case SNAPSHOT_CHUNK -> onChunk(from, Headers.parse(content, SnapshotChunk.parser()));
+            default ->
+                compaction.receive(
+                        loop.engine(),
+                        loop.progress(),
+                        from,
+                        Headers.parse(content, LogNeed.parser()).header());
+        }
+    }
+
+    /** A request with a need belongs to a repair. */
+    private void onRequest(PeerId from, SnapshotRequest request) {
+        if (!request.hasNeed() && digests.mayGiveSnapshot(from)) {
+            inbox.tryHoldChunk(Math.min(
+                            request.getBytesMax(), loop.context().options().snapshotChunkBytes()))
+                    .ifPresentOrElse(
+                            release -> snapshots.server().onRequest(from, request, release), loop.router()::dropped);
+        }
+    }
+
+    /** A chunk without an index belongs to a repair. */
+    private void onChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) {
+        if (chunk.header().getIndex() != 0) {
+            Runnable release = inbox.keepChunk(chunk.rest().length());
+            snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
+            snapshots.transfer().afterChunks(release);
+        }
+    }
+
+    @Override
+    protected void onStop(ConsensusException.Halted reason) {
+        snapshots.transfer().stop();
+    }
+}

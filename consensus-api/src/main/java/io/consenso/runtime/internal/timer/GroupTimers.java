@@ -1,0 +1,116 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.timer;
+
+import io.consenso.Command;
+import io.consenso.EffectSource;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.clock.ClockRounds;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ProposalBatcher;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.spi.Host;
+
+/**
+ * Fires the timers of a state machine. They fire in any entry whose time has passed theirs, so a leader logs an empty
+ * entry when one is due. The apply lane calls the public methods, unless they only return a part.
+ */
+public final class GroupTimers extends LoopTask {
+    private final ApplyLane apply;
+    private final ClockRounds clocks;
+    private final Timers timers;
+    private final TimerAlarm alarm;
+    private final TimerFailures failures;
+    private final LeaseStamps stamps;
+
+    /** Apply lane only. */
+    private boolean hadLeases;
+
+    public GroupTimers(ReplicaLoop<?> loop, ClockRounds clocks) {
+        super(loop);
+        this.clocks = clocks;
+        apply = loop.apply();
+        Host host = loop.context().node().host();
+        LeaseTime leaseTime = host instanceof LeaseTime own ? own : host::nanoTime;
+        LeaseClock leases = new LeaseClock(leaseTime);
+        timers = new Timers(new TimerSet(), leases);
+        alarm = new TimerAlarm(host, clocks.clock(), leaseTime, apply.lane(), this::announce);
+        failures = new TimerFailures(loop.context().name(), apply.lane());
+        stamps = new LeaseStamps(timers, leases, loop.batcher()::nextSeed);
+        if (apply.replication().state().feature(EffectSource.class).isPresent()) {
+            clocks.setAlarm(alarm);
+            loop.batcher().takeLeaseStampsFrom(stamps::next);
+        }
+    }
+
+    public Timers timers() {
+        return timers;
+    }
+
+    public TimerFailures failures() {
+        return failures;
+    }
+
+    /** Applies the commands of the timers that are due. Returns the ordinal of the next command. */
+    public int fire(long index, int firstOrdinal, long timeMillis, long seed) {
+        for (int ordinal = firstOrdinal; ; ordinal++) {
+            Timer timer = timers.pollDue(timeMillis);
+            if (timer == null) {
+                return ordinal;
+            }
+            Command command = new Command(index, ordinal, timeMillis, seed, 0, timer.command());
+            apply.calls().applyWithoutCaller(command, thrown -> failures.add(timer, index, thrown));
+        }
+    }
+
+    /** Shows the timers at the applied position to the other threads, and sets the alarm. */
+    public void publish() {
+        timers.publish();
+        long first = timers.firstMillis();
+        // The clock of an earlier leader may have been ahead.
+        alarm.set(first <= apply.logMillis() ? Long.MIN_VALUE : first, timers.firstLeaseNanos());
+        if (hadLeases != timers.hasLeases()) {
+            hadLeases = !hadLeases;
+            announce();
+        }
+    }
+
+    public void stop() {
+        alarm.set(Long.MAX_VALUE, Long.MAX_VALUE);
+        failures.logRest();
+    }
+
+    /** A follower stays awake too. It must find out if the leader, which would fire the timer, is gone. */
+    @Override
+    protected State state() {
+        if (alarm.isRinging() || (loop.isLeader() && stamps.isAwaited())) {
+            return State.BUSY;
+        }
+        return loop.isLeader() && timers.hasLeases() ? State.WATCHING : State.IDLE;
+    }
+
+    @Override
+    protected void beforeInputs() {
+        clocks.activate();
+    }
+
+    @Override
+    protected void afterProposals(long nowNanos) {
+        ProposalBatcher batcher = loop.batcher();
+        // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.
+        if (loop.mayPropose()
+                && !batcher.isHeld()
+                && apply.appliedIndex() >= loop.log().tail().lastIndex()
+                && (alarm.isDue() || stamps.isAwaited())) {
+            batcher.propose(EntryCodec.encodeTick(
+                    loop.setup().style(), batcher.stamp(), batcher.nextSeed(), false, stamps.next()));
+        }
+    }
+
+    @Override
+    protected void onLeader(Progress before, Progress after) {
+        stamps.leaderChanged();
+    }
+}

@@ -1,0 +1,63 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.timer;
+
+import io.consenso.ForeignText;
+import io.consenso.spi.Host;
+import java.time.Duration;
+import org.slf4j.Logger;
+
+/**
+ * Reports the timers whose command throws, because no caller receives the exception. The first ten of a minute get a line
+ * each, and one more line counts the rest. Apply lane only, except {@link #count}.
+ */
+public final class TimerFailures {
+    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.time.TimerFailures");
+    private static final long PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int LINES_MAX = 10;
+
+    private final String replica;
+    private final Host.Lane lane;
+    private volatile long count;
+
+    // Of the current period.
+    private int lines;
+    private long unlogged;
+    private String last = "";
+
+    TimerFailures(String replica, Host.Lane lane) {
+        this.replica = replica;
+        this.lane = lane;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply lane writes
+    public void add(Timer timer, long index, Exception thrown) {
+        count++;
+        if (lines == 0) {
+            lane.after(PERIOD_NANOS, () -> {
+                lines = 0;
+                logRest();
+            });
+        }
+        String name = ForeignText.quoted(timer.name());
+        if (lines < LINES_MAX) {
+            lines++;
+            LOG.warn("{}: the timer {} threw at entry {}, and is not repeated", replica, name, index, thrown);
+        } else {
+            unlogged++;
+            last = name + " at entry " + index + ", with " + thrown.getClass().getName();
+        }
+    }
+
+    void logRest() {
+        if (unlogged > 0) {
+            LOG.warn("{}: {} more timers threw; the last was {}", replica, unlogged, last);
+            unlogged = 0;
+        }
+    }
+
+    /** Returns how many timers have thrown since the start, also in a replay. */
+    public long count() {
+        return count;
+    }
+}

@@ -1,0 +1,139 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.version;
+
+import io.consenso.GroupIdentity;
+import io.consenso.PeerId;
+import io.consenso.Version;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ProposalBatcher;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.health.FailureTolerance;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.internal.wire.Envelope;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets a leader log a higher version that all members support, and the identity of the group. Every replica copies both
+ * into its hard state once it has applied them.
+ */
+public final class VersionProposals extends LoopTask {
+    private final ApplyLane apply;
+    private final StoredState stored;
+    private final VersionAgreement versions;
+    private final IdentityProposal identity;
+    private final BooleanSupplier isChangingMembers;
+    private final BooleanSupplier mayRaise;
+
+    /** Commands wait while this leader cannot tell whether it must log the beginning of a history before them. */
+    private final Holds.Hold newHistory;
+
+    /** Whether the last run of this leader has proposed all that is due. */
+    private boolean isConsulted;
+
+    /**
+     * Creates the task.
+     *
+     * @param mayRaise false while a new version would hide a difference, and end the way back to the former build
+     */
+    public VersionProposals(
+            ReplicaLoop<?> loop,
+            VersionAgreement versions,
+            BooleanSupplier isChangingMembers,
+            BooleanSupplier mayRaise) {
+        super(loop);
+        this.versions = versions;
+        this.isChangingMembers = isChangingMembers;
+        this.mayRaise = mayRaise;
+        apply = loop.apply();
+        stored = loop.log().stored();
+        identity = new IdentityProposal(loop.context());
+        newHistory = loop.holds().create("the beginning of a new history", Holds.Scope.COMMANDS);
+    }
+
+    @Override
+    protected State state() {
+        if (loop.isLeader() && versions.awaitsReplay()) {
+            return State.BUSY;
+        }
+        boolean isStored = stored.version().includes(apply.version())
+                && stored.groupId() == loop.context().identity().groupId();
+        return isStored && (!loop.isLeader() || isConsulted) ? State.IDLE : State.WATCHING;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return pollWhile(newHistory.isTaken(), nowNanos);
+    }
+
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        boolean knowsVersion = apply.hasAppliedInheritedLog();
+        boolean isUrgent = loop.isLeader() && identity.isUrgent(apply.identity());
+        isConsulted = loop.mayPropose() && knowsVersion && (isUrgent || !isChangingMembers.getAsBoolean());
+        newHistory.set(isUrgent && !isConsulted);
+        if (isConsulted) {
+            proposeIfDue();
+        }
+    }
+
+    private void proposeIfDue() {
+        Optional<Version> raised = mayRaise.getAsBoolean()
+                ? versions.next(apply.version(), loop.progress().membership())
+                : Optional.empty();
+        Version version = raised.orElse(apply.version());
+        Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
+        if (raised.isPresent() || logged.isPresent()) {
+            ProposalBatcher batcher = loop.batcher();
+            batcher.propose(EntryCodec.encode(loop.setup().style(), version, logged, batcher.stamp()));
+        }
+    }
+
+    @Override
+    protected void beforeMessages(Ready<?> ready, long nowNanos) {
+        stored.raise(apply.version());
+        stored.identify(loop.context().identity().groupId());
+    }
+
+    /** Allows the last proposals to be repeated if the engine has refused any. */
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        if (!progress.refused().isEmpty()) {
+            isConsulted = false;
+            versions.refused();
+            identity.mayBeLost();
+        }
+    }
+
+    @Override
+    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
+        if (!isOtherStorage) {
+            versions.heard(from, envelope.version());
+            if (envelope.kind() == Envelope.Kind.ENGINE) {
+                versions.heardFit(from, (envelope.disks().space() & FailureTolerance.UNFIT) == 0);
+            }
+            activate();
+        }
+    }
+
+    @Override
+    protected void onDisconnect(PeerId peer, long nowNanos) {
+        versions.disconnected(peer);
+    }
+
+    @Override
+    protected void onLeader(Progress before, Progress after) {
+        isConsulted = false;
+        versions.leaderChanged();
+        if (apply.appliedIndex() > 0) {
+            versions.endFounding();
+        }
+        identity.mayBeLost();
+    }
+}
