@@ -159,7 +159,7 @@ final class Submissions implements CallbackExecutor.Batch {
         if (!host.isCallerVirtual()) {
             release(request);
         } else if (!request.isReleased) {
-            virtualCallers.follow(request.future, () -> release(request));
+            virtualCallers.runAfterRequests(request.future, () -> release(request));
         }
     }
 

@@ -46,12 +46,12 @@ class FirstSightMutantTest {
                     "first-storage-noted",
                     "No replica gets a storage id by meeting a peer.",
                     "consensus-api/GroupFormation.java",
-                    "boolean isOther = peers.isOther(from, greeting.storageId());",
+                    "boolean isOther = peers.isOther(from, hello.storageId());",
                     """
-                    if (greeting.isOfMember() && peers.isMember(from) && peers.counted(from) == FoundingRecord.NONE) {
-                        stored.revise(stored.record().orElse(from, greeting.storageId()));
+                    if (hello.isOfMember() && peers.isMember(from) && peers.counted(from) == FoundingRecord.NONE) {
+                        stored.revise(stored.record().orElse(from, hello.storageId()));
                     }
-                    boolean isOther = peers.isOther(from, greeting.storageId());"""),
+                    boolean isOther = peers.isOther(from, hello.storageId());"""),
             new Mutant(
                     "invited-without-the-record",
                     "An invitation tells the storages of all founders.",
@@ -59,7 +59,7 @@ class FirstSightMutantTest {
                     "enter(group, record.only(name -> record.isAgreed() || !name.equals(context.self())));",
                     """
                     enter(group, record.orElse(context.self(), stored.storageId()).only(name ->
-                            !greeting.isInvitation() || name.equals(greeting.from()) || name.equals(context.self())));"""),
+                            !hello.isInvitation() || name.equals(hello.from()) || name.equals(context.self())));"""),
             new Mutant(
                     "any-member-admits-a-founder",
                     "Only a leader invites a late founder.",
@@ -69,8 +69,8 @@ class FirstSightMutantTest {
             new Mutant(
                     "records-never-compared",
                     "Members with different records are different groups.",
-                    "consensus-api/Introductions.java",
-                    "stored.record().contradicts(greeting.record())",
+                    "consensus-api/Handshakes.java",
+                    "stored.record().contradicts(hello.record())",
                     "false"));
 
     /** Without the check, a run goes on until a command is lost. */

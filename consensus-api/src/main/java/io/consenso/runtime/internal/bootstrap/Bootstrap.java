@@ -25,7 +25,7 @@ public final class Bootstrap extends LoopTask {
     private final StoredState stored;
     private final CurrentEngine<?> current;
     private final GroupFormation formation;
-    private final JoinHandshake invitations;
+    private final JoinHandshake joinHandshake;
     private final GroupIdInquiry inquiry;
     private final boolean isBackup;
     private Consumer<Hello> listener = hello -> {};
@@ -39,7 +39,7 @@ public final class Bootstrap extends LoopTask {
         stored = loop.log().stored();
         current = loop.current();
         formation = new GroupFormation(loop.context(), loop.setup(), loop.log(), loop.frames());
-        invitations = formation.invitations();
+        joinHandshake = formation.joinHandshake();
         inquiry = new GroupIdInquiry(loop.context());
         founding = formation.founding();
         isBackup = stored.isRestored();
@@ -48,7 +48,7 @@ public final class Bootstrap extends LoopTask {
                 .or(stored::founders)
                 .or(formation::founding);
         current.setFirstMembers(members);
-        members.ifPresent(formation::follow);
+        members.ifPresent(formation::onMembers);
     }
 
     public GroupFormation formation() {
@@ -85,17 +85,17 @@ public final class Bootstrap extends LoopTask {
 
     @Override
     protected State state() {
-        return invitations.awaitsReplies() ? State.WATCHING : State.IDLE;
+        return joinHandshake.awaitsReplies() ? State.WATCHING : State.IDLE;
     }
 
     @Override
     protected long wakeAt(long nowNanos) {
-        return invitations.wakeAt();
+        return joinHandshake.wakeAt();
     }
 
     @Override
     protected long dueAt(long nowNanos) {
-        return invitations.inquiryDueAt();
+        return joinHandshake.inquiryDueAt();
     }
 
     @Override
@@ -108,12 +108,12 @@ public final class Bootstrap extends LoopTask {
 
     @Override
     protected void beforeMessages(Ready<?> ready, long nowNanos) {
-        formation.introductions().takeReplies().forEach(loop.executor()::sendAfterWrite);
+        formation.handshakes().takeReplies().forEach(loop.executor()::sendAfterWrite);
     }
 
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
-        invitations.introduce(nowNanos);
+        joinHandshake.sendHellos(nowNanos);
     }
 
     @Override
@@ -133,11 +133,11 @@ public final class Bootstrap extends LoopTask {
             formation.onConfigMismatch(Hello.parse(from, envelope));
         } else {
             Hello hello = Hello.parse(from, envelope);
-            if (formation.onGreeting(hello, loop.progress().leader().isPresent())) {
+            if (formation.onHello(hello, loop.progress().leader().isPresent())) {
                 listener.accept(hello);
             }
         }
-        formation.adoption().takeDropped().forEach(current.get()::forgotten);
+        formation.idUpgrade().takeDropped().forEach(current.get()::forgotten);
         current.beginIfMember();
     }
 
@@ -148,7 +148,7 @@ public final class Bootstrap extends LoopTask {
         if (lacksGroupId && envelope.kind() == Envelope.Kind.ENGINE) {
             loop.peers().recheck(from);
             if (inquiry.isDue(envelope.version())) {
-                invitations.sendHello(from, envelope.storageId());
+                joinHandshake.sendHello(from, envelope.storageId());
             }
         }
     }
@@ -157,19 +157,19 @@ public final class Bootstrap extends LoopTask {
     protected void onUnknownSender(PeerId from, Envelope envelope) {
         // An old build that knows no storage of this replica would count the first one that speaks.
         if (stored.isMember() || envelope.addressee() != Envelope.ANY_STORAGE) {
-            invitations.heardUnknown(from, envelope.storageId());
+            joinHandshake.heardUnknown(from, envelope.storageId());
         }
     }
 
     @Override
     protected void onConnect(PeerId peer) {
-        if (invitations.awaitsReplies()) {
-            loop.lane().submit(() -> invitations.onConnect(peer), LoopLane.Place.APART);
+        if (joinHandshake.awaitsReplies()) {
+            loop.lane().submit(() -> joinHandshake.onConnect(peer), LoopLane.Place.APART);
         }
     }
 
     @Override
     protected void onMembers(Membership members) {
-        formation.follow(members);
+        formation.onMembers(members);
     }
 }

@@ -163,8 +163,8 @@ final class Founding {
     }
 
     /** Returns whether another storage has answered under the name of the sender. */
-    boolean isOutdated(Hello greeting) {
-        return answeredBy.getOrDefault(greeting.from(), greeting.storageId()) != greeting.storageId();
+    boolean isOutdated(Hello hello) {
+        return answeredBy.getOrDefault(hello.from(), hello.storageId()) != hello.storageId();
     }
 
     /** Forgets the greetings, which a member does not need. They would be a quarter of an idle replica's memory. */

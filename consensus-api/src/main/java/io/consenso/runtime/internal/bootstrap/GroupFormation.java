@@ -36,10 +36,10 @@ public final class GroupFormation {
     private final MemberAddresses addresses;
     private final Founding founding;
     private final SecondGroupGuard guard;
-    private final StorageIdUpgrade adoption;
+    private final StorageIdUpgrade idUpgrade;
     private final StorageMismatches mismatches;
-    private final JoinHandshake invitations;
-    private final Handshakes introductions;
+    private final JoinHandshake joinHandshake;
+    private final Handshakes handshakes;
 
     /**
      * Starts to form the group, unless the storage already belongs to a member.
@@ -53,12 +53,12 @@ public final class GroupFormation {
         this.setup = setup;
         founders = new Founders(setup, stored);
         addresses = new MemberAddresses(context);
-        introductions = new Handshakes(context, founders, stored, frames, addresses);
+        handshakes = new Handshakes(context, founders, stored, frames, addresses);
         founding = new Founding(context, founders, stored);
         guard = new SecondGroupGuard(context, setup, log);
-        adoption = new StorageIdUpgrade(context, stored);
-        mismatches = new StorageMismatches(context, setup, stored, frames, introductions, adoption);
-        invitations = new JoinHandshake(context, founders, stored, addresses, introductions, founding, adoption);
+        idUpgrade = new StorageIdUpgrade(context, stored);
+        mismatches = new StorageMismatches(context, setup, stored, frames, handshakes, idUpgrade);
+        joinHandshake = new JoinHandshake(context, founders, stored, addresses, handshakes, founding, idUpgrade);
         stored.group().ifPresent(this::entered);
         proceed();
     }
@@ -80,7 +80,7 @@ public final class GroupFormation {
         }
         LOG.info("{}: {}", context.name(), setup.engine().describe(members));
         stored.beginFounding(setup.config(members));
-        follow(members);
+        onMembers(members);
         proceed();
         return true;
     }
@@ -96,7 +96,7 @@ public final class GroupFormation {
                 .ifPresent(record -> enter(founders.config().orElseThrow(), record));
         if (!stored.record().equals(before)) {
             founding.questions().forEach(this::answer);
-            invitations.introduceAgain();
+            joinHandshake.restartHellos();
         }
         if (isMember()) {
             founding.end();
@@ -126,74 +126,74 @@ public final class GroupFormation {
     }
 
     /** Sets the members according to the log, and reports their addresses to the node. */
-    public void follow(Membership members) {
-        stored.follow(members);
+    public void onMembers(Membership members) {
+        stored.onMembers(members);
         if (peers.isListed()) {
             setup.kind().requireListedIn(members, context.self());
         }
-        addresses.follow(members);
+        addresses.onMembers(members);
         guard.onMembers(members);
         mismatches.membersChanged();
-        invitations.introduceAgain();
+        joinHandshake.restartHellos();
     }
 
     /** Handles an introduction or the reply to one. Returns whether the sender belongs to this group, or wants to. */
-    public boolean onGreeting(Hello greeting, boolean hasLeader) {
-        enterGroupOf(greeting);
-        if (!introductions.isSameGroup(greeting)) {
-            if (!greeting.isAnswer()) {
-                introductions.refuse(greeting, hasLeader);
+    public boolean onHello(Hello hello, boolean hasLeader) {
+        enterGroupOf(hello);
+        if (!handshakes.isSameGroup(hello)) {
+            if (!hello.isAnswer()) {
+                handshakes.refuse(hello, hasLeader);
             }
-            if (greeting.isInvitation() && guard.mayBeSecond()) {
+            if (hello.isInvitation() && guard.mayBeSecond()) {
                 // The refusal of this introduction tells the voters of the other group.
-                invitations.heardUnknown(greeting.from(), greeting.storageId());
+                joinHandshake.heardUnknown(hello.from(), hello.storageId());
             }
             return false;
-        } else if (greeting.kind() == Envelope.Kind.STORAGE_REPLACED) {
+        } else if (hello.kind() == Envelope.Kind.STORAGE_REPLACED) {
             return true;
         }
-        addresses.onIntroduction(greeting.from(), greeting.said().getAddressesMap());
+        addresses.onHello(hello.from(), hello.said().getAddressesMap());
         if (isMember()) {
-            onGreetingAsMember(greeting);
-        } else if (greeting.isAnswer()) {
-            founding.onAnswer(greeting);
-        } else if (founding.onQuestion(greeting)) {
-            invitations.sendHello(greeting.from(), greeting.storageId());
+            onHelloAsMember(hello);
+        } else if (hello.isAnswer()) {
+            founding.onAnswer(hello);
+        } else if (founding.onQuestion(hello)) {
+            joinHandshake.sendHello(hello.from(), hello.storageId());
         }
-        if (!greeting.isAnswer()) {
-            answer(greeting);
+        if (!hello.isAnswer()) {
+            answer(hello);
         }
         proceed();
-        if (greeting.isAnswer() && greeting.isOfMember()) {
+        if (hello.isAnswer() && hello.isOfMember()) {
             mismatches.onAnswer();
         }
         return true;
     }
 
-    private void onGreetingAsMember(Hello greeting) {
-        PeerId from = greeting.from();
-        invitations.onGreeting(greeting);
-        if (greeting.isInvitation() && greeting.said().hasPlace() && !peers.isListed()) {
-            stored.setPlace(Places.after(stored.place(), greeting.said().getPlace()));
-            invitations.introduceAgain();
+    private void onHelloAsMember(Hello hello) {
+        PeerId from = hello.from();
+        joinHandshake.onHello(hello);
+        if (hello.isInvitation() && hello.said().hasPlace() && !peers.isListed()) {
+            stored.setPlace(Places.after(stored.place(), hello.said().getPlace()));
+            joinHandshake.restartHellos();
         }
-        if (adoption.onGreeting(greeting)) {
+        if (idUpgrade.onHello(hello)) {
             mismatches.membersChanged();
-            invitations.introduceAgain();
+            joinHandshake.restartHellos();
         }
-        boolean isOther = peers.isOther(from, greeting.storageId());
+        boolean isOther = peers.isOther(from, hello.storageId());
         if (isOther) {
-            mismatches.report(from, greeting.storageId());
+            mismatches.report(from, hello.storageId());
         }
         // Without an agreed record, only newer members tell a later storage from one of another group.
         boolean isOfThisGroup = !isOther
-                || (greeting.record().isAgreed() && stored.record().isAgreed())
-                || greeting.said().getMembershipIndex() > peers.membershipIndex();
-        if (greeting.isOfMember() && isOfThisGroup) {
-            peers.meet(from, greeting.storageId());
+                || (hello.record().isAgreed() && stored.record().isAgreed())
+                || hello.said().getMembershipIndex() > peers.membershipIndex();
+        if (hello.isOfMember() && isOfThisGroup) {
+            peers.meet(from, hello.storageId());
         }
-        if (greeting.isOfMember() && !setup.kind().hasState() && peers.counts(from, greeting.storageId())) {
-            context.identity().learn(greeting.said().getGroupId());
+        if (hello.isOfMember() && !setup.kind().hasState() && peers.counts(from, hello.storageId())) {
+            context.identity().learn(hello.said().getGroupId());
         }
     }
 
@@ -204,24 +204,24 @@ public final class GroupFormation {
                 ? peers.isListed() && peers.counts(from, question.storageId())
                 : stored.record().orElse(from, question.storageId()).idOf(from) == question.storageId();
         if (knowsNoOther || question.isOfMember() || !question.isOfOldBuild()) {
-            introductions.confirm(question);
+            handshakes.confirm(question);
         }
     }
 
     /** Enters the group of a member that invites this storage, or that tells an agreed record with it. */
-    private void enterGroupOf(Hello greeting) {
-        FoundingRecord record = greeting.record();
-        boolean isWanted = greeting.isInvitation() || (greeting.isAnswer() && record.isAgreed() && namesSelf(record));
-        if (isMember() || stored.isRestored() || !isWanted || introductions.hasOtherFounders(greeting)) {
+    private void enterGroupOf(Hello hello) {
+        FoundingRecord record = hello.record();
+        boolean isWanted = hello.isInvitation() || (hello.isAnswer() && record.isAgreed() && namesSelf(record));
+        if (isMember() || stored.isRestored() || !isWanted || handshakes.hasOtherFounders(hello)) {
             return;
         }
-        GroupConfig group = greeting.said().getGroup();
+        GroupConfig group = hello.said().getGroup();
         if (!setup.fits(group)) {
             throw new IllegalStateException("a member has introduced itself with a group of "
                     + GroupSetup.describe(group) + ", but this replica was started with "
                     + setup.engine().name() + " and other voters or settings; all members must have the same");
         }
-        context.identity().learn(greeting.said().getGroupId());
+        context.identity().learn(hello.said().getGroupId());
         // What one member has noted is no reason to count oneself.
         enter(group, record.only(name -> record.isAgreed() || !name.equals(context.self())));
         founding.questions().forEach(this::answer);
@@ -238,18 +238,18 @@ public final class GroupFormation {
         if (!isMember() && setup.founders().isPresent() && !founding.isFounder(from)) {
             onRefusalOfOther(report);
             return;
-        } else if (founding.inquiry().hasAsked(from) && !peers.isMember(from) && !invitations.isInvited(from)) {
+        } else if (founding.inquiry().hasAsked(from) && !peers.isMember(from) && !joinHandshake.isInvited(from)) {
             // This is a late reply to the inquiry, which says nothing about the settings of this group.
             founding.inquiry().onReply(from, guard.isRelated(report));
             return;
         }
         // Founders that were given after the start may be outdated. The group can still invite this replica.
         if (!founding.isOutdated(report)
-                && !introductions.isSameGroup(report)
+                && !handshakes.isSameGroup(report)
                 && report.isOfMember()
                 && !isMember()
                 && setup.founders().isPresent()) {
-            throw new IllegalStateException(introductions.mismatch(report));
+            throw new IllegalStateException(handshakes.mismatch(report));
         }
     }
 
@@ -258,25 +258,25 @@ public final class GroupFormation {
         if (report.said().getHasLeader()
                 && report.lists(context.self())
                 && !setup.fits(report.said().getGroup())) {
-            throw new IllegalStateException(introductions.mismatch(report) + ". " + context.self()
+            throw new IllegalStateException(handshakes.mismatch(report) + ". " + context.self()
                     + " is a member of that group; with an empty storage, start it with join");
         }
         founding.onRefusal(report);
     }
 
-    public Handshakes introductions() {
-        return introductions;
+    public Handshakes handshakes() {
+        return handshakes;
     }
 
-    public JoinHandshake invitations() {
-        return invitations;
+    public JoinHandshake joinHandshake() {
+        return joinHandshake;
     }
 
     public StorageMismatches mismatches() {
         return mismatches;
     }
 
-    public StorageIdUpgrade adoption() {
-        return adoption;
+    public StorageIdUpgrade idUpgrade() {
+        return idUpgrade;
     }
 }

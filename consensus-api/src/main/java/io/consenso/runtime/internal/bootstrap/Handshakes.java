@@ -62,7 +62,7 @@ public final class Handshakes {
         frames.sendTo(storageId, peer, Envelope.Kind.HELLO, frame(hello));
     }
 
-    public void passWishOn(PeerId leader, PeerId voter, Place place) {
+    public void forwardReplacementRequest(PeerId leader, PeerId voter, Place place) {
         frames.send(
                 leader,
                 Envelope.Kind.HELLO,
@@ -85,7 +85,7 @@ public final class Handshakes {
     }
 
     /** Tells the peer that it was started for another group, and which members this one has. */
-    void refuse(Hello greeting, boolean hasLeader) {
+    void refuse(Hello hello, boolean hasLeader) {
         Introduction.Builder report = introduction().setHasLeader(hasLeader);
         if (stored.isMember()) {
             for (PeerId name : stored.peers().names()) {
@@ -96,7 +96,7 @@ public final class Handshakes {
                 }
             }
         }
-        frames.sendTo(greeting.storageId(), greeting.from(), Envelope.Kind.CONFIG_MISMATCH, frame(report));
+        frames.sendTo(hello.storageId(), hello.from(), Envelope.Kind.CONFIG_MISMATCH, frame(report));
     }
 
     /** Returns whether this storage wants the leader to replace the lost one. An addition may yet be undone. */
@@ -151,46 +151,46 @@ public final class Handshakes {
     }
 
     /** Returns whether the peer belongs to the same group, or wants to join it. */
-    boolean isSameGroup(Hello greeting) {
-        Introduction said = greeting.said();
+    boolean isSameGroup(Hello hello) {
+        Introduction said = hello.said();
         boolean isSame = said.hasGroup() ? group().equals(Optional.of(said.getGroup())) : stored.isMember();
         long own = context.identity().groupId();
         isSame &= own == 0 || said.getGroupId() == 0 || said.getGroupId() == own;
-        isSame &= !hasOtherFounders(greeting);
+        isSame &= !hasOtherFounders(hello);
         if (isSame) {
-            context.problems().clear(HealthProblems.Kind.OTHER_GROUP, greeting.from());
-        } else if (group().isPresent() && said.hasGroup() && !isInquiry(greeting)) {
-            ignore(greeting.from(), mismatch(greeting));
+            context.problems().clear(HealthProblems.Kind.OTHER_GROUP, hello.from());
+        } else if (group().isPresent() && said.hasGroup() && !isInquiry(hello)) {
+            ignore(hello.from(), mismatch(hello));
         }
         return isSame;
     }
 
     /** Returns whether a founder asks this replica only because it knows the process; see {@link FoundingInquiry}. */
-    private boolean isInquiry(Hello greeting) {
-        return greeting.kind() == Envelope.Kind.HELLO
-                && !greeting.isInvitation()
-                && !greeting.said()
+    private boolean isInquiry(Hello hello) {
+        return hello.kind() == Envelope.Kind.HELLO
+                && !hello.isInvitation()
+                && !hello.said()
                         .getGroup()
                         .getVotersList()
                         .contains(context.self().value())
-                && !stored.peers().isMember(greeting.from());
+                && !stored.peers().isMember(hello.from());
     }
 
     /** Returns whether the data of this replica is of a group that other storages have founded than the peer's. */
-    boolean hasOtherFounders(Hello greeting) {
-        return (stored.isMember() ? greeting.isOfMember() : stored.engine().isPresent())
-                && (stored.record().isBound() || greeting.record().isBound())
-                && stored.record().contradicts(greeting.record());
+    boolean hasOtherFounders(Hello hello) {
+        return (stored.isMember() ? hello.isOfMember() : stored.engine().isPresent())
+                && (stored.record().isBound() || hello.record().isBound())
+                && stored.record().contradicts(hello.record());
     }
 
-    String mismatch(Hello greeting) {
-        GroupConfig other = greeting.said().getGroup();
+    String mismatch(Hello hello) {
+        GroupConfig other = hello.said().getGroup();
         if (group().map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(other)))) {
-            return "ignores " + greeting.from() + ", which belongs to another group with the same name: "
+            return "ignores " + hello.from() + ", which belongs to another group with the same name: "
                     + GroupSetup.describe(other) + ". To add the replica that is wrong, start it "
                     + "with an empty storage and join";
         }
-        return "peer " + greeting.from() + " was started for a group of " + GroupSetup.describe(other)
+        return "peer " + hello.from() + " was started for a group of " + GroupSetup.describe(other)
                 + ", this replica for one of "
                 + group().map(GroupSetup::describe).orElse("unknown members") + "; all members must have the same";
     }

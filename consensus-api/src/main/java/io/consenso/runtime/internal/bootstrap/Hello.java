@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * An introduction that this replica has received, with its sender.
  *
  * @param record that of the sender; empty if it is an {@linkplain #isOfOldBuild old build}
- * @param wishOf the voter whose wish for a replacement the sender passes on
+ * @param forwardedFor the voter whose wish for a replacement the sender passes on
  */
 public record Hello(
         PeerId from,
@@ -25,7 +25,7 @@ public record Hello(
         Introduction said,
         FoundingRecord record,
         Set<PeerId> formWithout,
-        Optional<PeerId> wishOf) {
+        Optional<PeerId> forwardedFor) {
     public static Hello parse(PeerId from, Envelope envelope) throws MalformedFrameException {
         Introduction said =
                 Headers.parse(envelope.content(), Introduction.parser()).header();

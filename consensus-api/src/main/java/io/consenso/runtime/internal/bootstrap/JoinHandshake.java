@@ -34,23 +34,23 @@ public final class JoinHandshake {
     private final Founders founders;
     private final StoredState stored;
     private final MemberAddresses addresses;
-    private final Handshakes introductions;
+    private final Handshakes handshakes;
     private final Founding founding;
-    private final StorageIdUpgrade adoption;
+    private final StorageIdUpgrade idUpgrade;
 
     /** The processes that will become members. */
     private final Map<PeerId, Invitation> invited = new TreeMap<>();
 
     /** The pauses between the introductions to a peer whose frames this replica does not accept. */
-    private final Map<PeerId, Backoff> strangers = new HashMap<>();
+    private final Map<PeerId, Backoff> unknownPeers = new HashMap<>();
 
     /** The members that have greeted this replica while it waits for its place. The founders may all have left. */
-    private final Set<PeerId> greeters = new TreeSet<>();
+    private final Set<PeerId> helloSenders = new TreeSet<>();
 
     private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
     private String warned = "";
     private volatile boolean isComplete;
-    private long introduceAtNanos = LoopTask.NEVER;
+    private long helloAtNanos = LoopTask.NEVER;
 
     /** @param number tells the answer from a late one of the former storage of the process */
     private record Invitation(long number, Optional<Place> place, OptionalLong answer) {}
@@ -60,28 +60,28 @@ public final class JoinHandshake {
             Founders founders,
             StoredState stored,
             MemberAddresses addresses,
-            Handshakes introductions,
+            Handshakes handshakes,
             Founding founding,
-            StorageIdUpgrade adoption) {
+            StorageIdUpgrade idUpgrade) {
         this.context = context;
         this.founders = founders;
         this.stored = stored;
         this.addresses = addresses;
-        this.introductions = introductions;
+        this.handshakes = handshakes;
         this.founding = founding;
-        this.adoption = adoption;
+        this.idUpgrade = idUpgrade;
     }
 
     /** Lets a process enter the group, and asks for its storage id. */
     public void invite(PeerId peer, Membership members) {
         invited.put(peer, new Invitation(newNumber(), Places.offeredTo(peer, members), OptionalLong.empty()));
-        introduceAgain();
+        restartHellos();
     }
 
     /** Invites the sender once, unless it is invited already. */
     public void inviteOnce(Hello asker) {
         if (!isInvited(asker.from())) {
-            introductions.hello(asker.from(), asker.storageId(), newNumber(), Optional.empty());
+            handshakes.hello(asker.from(), asker.storageId(), newNumber(), Optional.empty());
         }
     }
 
@@ -94,18 +94,17 @@ public final class JoinHandshake {
     }
 
     /** Records the answer to an invitation. Repeats the invitation at once if the process has only now started. */
-    void onGreeting(Hello greeting) {
-        if (greeting.isOfMember() && introductions.asksForReplacement() && greeters.add(greeting.from())) {
-            introduceAgain();
+    void onHello(Hello hello) {
+        if (hello.isOfMember() && handshakes.asksForReplacement() && helloSenders.add(hello.from())) {
+            restartHellos();
         }
-        Invitation open = invited.get(greeting.from());
+        Invitation open = invited.get(hello.from());
         if (open == null) {
             return;
-        } else if (greeting.isAnswer() && greeting.isOfMember() && greeting.number() == open.number) {
-            invited.put(
-                    greeting.from(), new Invitation(open.number, open.place, OptionalLong.of(greeting.storageId())));
-        } else if (!greeting.isAnswer() && open.answer.isEmpty()) {
-            heardUnknown(greeting.from(), greeting.storageId());
+        } else if (hello.isAnswer() && hello.isOfMember() && hello.number() == open.number) {
+            invited.put(hello.from(), new Invitation(open.number, open.place, OptionalLong.of(hello.storageId())));
+        } else if (!hello.isAnswer() && open.answer.isEmpty()) {
+            heardUnknown(hello.from(), hello.storageId());
         }
     }
 
@@ -123,7 +122,7 @@ public final class JoinHandshake {
     /** Asks the sender of a frame. It may lead the group although this replica has missed the entry that added it. */
     void heardUnknown(PeerId peer, long storageId) {
         Backoff pauses =
-                strangers.computeIfAbsent(peer, unused -> new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2)));
+                unknownPeers.computeIfAbsent(peer, unused -> new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2)));
         if (pauses.tryNow(context.host().nanoTime())) {
             sendHello(peer, storageId);
         }
@@ -136,7 +135,7 @@ public final class JoinHandshake {
 
     /** Returns when the next introductions are due. */
     long wakeAt() {
-        return introduceAtNanos;
+        return helloAtNanos;
     }
 
     /** Returns when a member asks the processes again that were silent at the founding. */
@@ -151,15 +150,15 @@ public final class JoinHandshake {
         }
     }
 
-    void introduceAgain() {
+    void restartHellos() {
         isComplete = false;
         backoff.reset();
-        strangers.clear();
+        unknownPeers.clear();
     }
 
     /** Sends an introduction to each peer whose reply is missing, if it is time. */
-    public void introduce(long nowNanos) {
-        introduceAtNanos = sendDue(nowNanos);
+    public void sendHellos(long nowNanos) {
+        helloAtNanos = sendDue(nowNanos);
         if (stored.isMember()) {
             for (PeerId peer : founding.inquiry().takeDue(nowNanos)) {
                 if (!stored.peers().isMember(peer)) {
@@ -198,10 +197,10 @@ public final class JoinHandshake {
         Set<PeerId> peers = new TreeSet<>(invited.keySet());
         if (stored.isMember()) {
             peers.addAll(stored.peers().names());
-            if (!introductions.asksForReplacement()) {
-                greeters.clear();
+            if (!handshakes.asksForReplacement()) {
+                helloSenders.clear();
             }
-            peers.addAll(greeters);
+            peers.addAll(helloSenders);
         } else {
             founders.members().ifPresent(members -> peers.addAll(members.voters()));
             peers.addAll(founding.inquiry().toAsk());
@@ -216,8 +215,8 @@ public final class JoinHandshake {
         }
         return !stored.isMember()
                 || addresses.needsReplyOf(peer)
-                || adoption.awaits(peer)
-                || (introductions.asksForReplacement() && stored.place().isPresent());
+                || idUpgrade.awaits(peer)
+                || (handshakes.asksForReplacement() && stored.place().isPresent());
     }
 
     /** Warns only after several seconds, because processes never start at the same moment. */
@@ -240,9 +239,9 @@ public final class JoinHandshake {
     void sendHello(PeerId peer, long storageId) {
         Invitation open = invited.get(peer);
         if (open != null) {
-            introductions.hello(peer, storageId, open.number, open.place);
+            handshakes.hello(peer, storageId, open.number, open.place);
         } else {
-            introductions.hello(peer, storageId, stored.isMember() ? 0 : founding.numberFor(peer), Optional.empty());
+            handshakes.hello(peer, storageId, stored.isMember() ? 0 : founding.numberFor(peer), Optional.empty());
         }
     }
 }

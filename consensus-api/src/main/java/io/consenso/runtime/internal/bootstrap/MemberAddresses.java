@@ -35,7 +35,7 @@ final class MemberAddresses {
         book = context.node().addresses();
     }
 
-    void follow(Membership now) {
+    void onMembers(Membership now) {
         members = Optional.of(now);
         withoutStored = now.members().keySet().stream()
                 .filter(peer -> now.member(peer).address().isEmpty())
@@ -58,7 +58,7 @@ final class MemberAddresses {
     }
 
     private void report(Membership now) {
-        book.follow(context.group(), now);
+        book.onMembers(context.group(), now);
         unknown = withoutStored.stream().filter(peer -> !book.knows(peer)).toList();
     }
 
@@ -77,7 +77,7 @@ final class MemberAddresses {
     }
 
     /** Handles the addresses in an introduction of a peer of the same group. */
-    void onIntroduction(PeerId from, Map<String, String> addresses) {
+    void onHello(PeerId from, Map<String, String> addresses) {
         heard.add(from);
         for (PeerId peer : withoutStored) {
             String address = addresses.getOrDefault(peer.value(), "");

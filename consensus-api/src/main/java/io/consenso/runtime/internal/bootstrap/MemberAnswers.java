@@ -36,7 +36,7 @@ public final class MemberAnswers implements Transport.Receiver {
         try {
             Envelope envelope = Envelope.parse(frame);
             switch (envelope.kind()) {
-                case HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> onIntroduction(from, envelope);
+                case HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> onHello(from, envelope);
                 default -> running.add(from);
             }
         } catch (MalformedFrameException e) {
@@ -45,7 +45,7 @@ public final class MemberAnswers implements Transport.Receiver {
         }
     }
 
-    private void onIntroduction(PeerId from, Envelope envelope) throws MalformedFrameException {
+    private void onHello(PeerId from, Envelope envelope) throws MalformedFrameException {
         Introduction introduction =
                 Headers.parse(envelope.content(), Introduction.parser()).header();
         if (introduction.getMember()) {

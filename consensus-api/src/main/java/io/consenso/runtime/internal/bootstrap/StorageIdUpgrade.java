@@ -59,33 +59,33 @@ public final class StorageIdUpgrade {
     }
 
     /** Handles an introduction of this group. Returns whether the record of this replica or the advice has changed. */
-    boolean onGreeting(Hello greeting) {
-        if (!isOpen() || peers.isOther(greeting.from(), greeting.storageId())) {
+    boolean onHello(Hello hello) {
+        if (!isOpen() || peers.isOther(hello.from(), hello.storageId())) {
             return false;
         }
-        if (greeting.isAnswer()) {
-            told.add(greeting.from());
+        if (hello.isAnswer()) {
+            told.add(hello.from());
         }
-        boolean isNewlyUnmet = isUnmet(greeting) && unmet.add(greeting.from());
+        boolean isNewlyUnmet = isUnmet(hello) && unmet.add(hello.from());
         if (isNewlyUnmet) {
             LOG.warn("{}: {}", context.name(), unmetAdvice());
         }
-        if (greeting.isOfOldBuild() || !greeting.isOfMember() || greeting.said().getMembershipIndex() > 0) {
-            reports.remove(greeting.from());
+        if (hello.isOfOldBuild() || !hello.isOfMember() || hello.said().getMembershipIndex() > 0) {
+            reports.remove(hello.from());
             return isNewlyUnmet;
         }
-        reports.put(greeting.from(), greeting);
-        return compare(greeting.from(), greeting.storageId(), greeting.record()) || isNewlyUnmet;
+        reports.put(hello.from(), hello);
+        return compare(hello.from(), hello.storageId(), hello.record()) || isNewlyUnmet;
     }
 
-    private boolean isUnmet(Hello greeting) {
-        Set<PeerId> noted = greeting.record().names();
-        return greeting.isOfMember()
-                && greeting.said().getMembershipIndex() == 0
+    private boolean isUnmet(Hello hello) {
+        Set<PeerId> noted = hello.record().names();
+        return hello.isOfMember()
+                && hello.said().getMembershipIndex() == 0
                 && peers.isListed()
-                && peers.isMember(greeting.from())
-                && (!stored.record().names().contains(greeting.from())
-                        || (noted.contains(greeting.from()) && !noted.contains(context.self())));
+                && peers.isMember(hello.from())
+                && (!stored.record().names().contains(hello.from())
+                        || (noted.contains(hello.from()) && !noted.contains(context.self())));
     }
 
     private String unmetAdvice() {
@@ -136,10 +136,8 @@ public final class StorageIdUpgrade {
     }
 
     /** Returns whether a member has noted the sender, which must enter the group before it can report. */
-    public boolean awaitsEntryOf(Hello greeting) {
-        return !greeting.isOfMember()
-                && !greeting.isOfOldBuild()
-                && merged().idOf(greeting.from()) == greeting.storageId();
+    public boolean awaitsEntryOf(Hello hello) {
+        return !hello.isOfMember() && !hello.isOfOldBuild() && merged().idOf(hello.from()) == hello.storageId();
     }
 
     private FoundingRecord merged() {

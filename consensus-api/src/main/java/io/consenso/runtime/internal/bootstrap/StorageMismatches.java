@@ -28,8 +28,8 @@ public final class StorageMismatches {
     private final StoredState stored;
     private final PeerStorages peers;
     private final FrameSender frames;
-    private final Handshakes introductions;
-    private final StorageIdUpgrade adoption;
+    private final Handshakes handshakes;
+    private final StorageIdUpgrade idUpgrade;
     private volatile Optional<String> advice = Optional.empty();
     private boolean isLogged;
 
@@ -38,15 +38,15 @@ public final class StorageMismatches {
             GroupSetup<?> setup,
             StoredState stored,
             FrameSender frames,
-            Handshakes introductions,
-            StorageIdUpgrade adoption) {
+            Handshakes handshakes,
+            StorageIdUpgrade idUpgrade) {
         this.context = context;
         this.setup = setup;
         this.stored = stored;
         peers = stored.peers();
         this.frames = frames;
-        this.introductions = introductions;
-        this.adoption = adoption;
+        this.handshakes = handshakes;
+        this.idUpgrade = idUpgrade;
     }
 
     void report(PeerId peer, long seen) {
@@ -61,24 +61,24 @@ public final class StorageMismatches {
     /** Handles a report that the peer counts another storage of this replica. */
     public void onReport(PeerId from, long storageId, StorageMismatch mismatch) {
         if (mismatch.getSeenStorageId() != stored.storageId()
-                || (!peers.isListed() && adoption.advice().isPresent())) {
+                || (!peers.isListed() && idUpgrade.advice().isPresent())) {
             return;
         }
         GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
         long otherId = mismatch.getKnownStorageId();
         if (mismatch.hasIdentity()
                 && context.identity().get().filter(sender::differsFrom).isPresent()) {
-            introductions.ignore(
+            handshakes.ignore(
                     from,
                     "ignores " + from + ", which has the data of " + sender + ", another group or history. To add it,"
                             + " start it with an empty storage and join");
         } else if (peers.isListed() && isOutdated(mismatch)) {
-            introductions.tellReplaced(from, storageId, otherId);
+            handshakes.tellReplaced(from, storageId, otherId);
         } else if (stored.isMember() && !peers.isListed()) {
             // The sender may only have missed that this storage is being added.
             advice = Optional.of(mismatchAdvice());
         } else if (mismatch.getMembershipIndex() == 0
-                && adoption.compare(from, storageId, FoundingRecord.EMPTY.orElse(context.self(), otherId))) {
+                && idUpgrade.compare(from, storageId, FoundingRecord.EMPTY.orElse(context.self(), otherId))) {
             membersChanged();
         } else {
             advise();
@@ -109,7 +109,7 @@ public final class StorageMismatches {
 
     /** Call it when a member of the group has answered. */
     void onAnswer() {
-        if (introductions.asksForReplacement()) {
+        if (handshakes.asksForReplacement()) {
             advice = Optional.of("waits until the leader has replaced the lost storage of " + context.self()
                     + ". If this lasts, see the log of the leader, or the health of the other voters. If "
                     + context.self()
@@ -120,7 +120,7 @@ public final class StorageMismatches {
     /** Call it when the members or the record have changed. */
     void membersChanged() {
         boolean isOther = stored.isMember() && peers.isOther(context.self(), stored.storageId());
-        advice = adoption.advice().or(() -> isOther ? Optional.of(mismatchAdvice()) : Optional.empty());
+        advice = idUpgrade.advice().or(() -> isOther ? Optional.of(mismatchAdvice()) : Optional.empty());
     }
 
     /** Returns what the operator must do about a storage that does not count. Any thread. */

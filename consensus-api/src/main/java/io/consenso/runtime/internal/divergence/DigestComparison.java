@@ -49,7 +49,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
         Replay replay = new Replay(loop.log().tail().lastIndex(), context.host().wallMillis(), catchUp::isReachedBy);
         outcomes = new Outcomes(loop, replay, this);
         Holds.Hold differs = loop.holds().create("a decision on replicas that differ", Holds.Scope.SERVING);
-        outcomes.trust().onChange(() -> differs.set(!outcomes.trust().mayServe()));
+        outcomes.guard().onChange(() -> differs.set(!outcomes.guard().mayServe()));
         if (context.options().replyAfterSeal()) {
             apply.replyThrough(new HeldReplies(context, loop.requests(), outcomes, apply.lane(), apply::version));
         }
@@ -122,13 +122,13 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
 
     /** Returns whether this peer may copy the state. A witness copies none. */
     public boolean mayGiveSnapshot(PeerId to) {
-        return outcomes.trust().isUndisputed() || loop.progress().membership().isWitness(to);
+        return outcomes.guard().isUndisputed() || loop.progress().membership().isWitness(to);
     }
 
     /** Returns whether this replica has applied all that was committed before its start, and is in no dispute. */
     public boolean isSound() {
-        DivergenceGuard trust = outcomes.trust();
-        return isCaughtUp() && trust.isUndisputed();
+        DivergenceGuard guard = outcomes.guard();
+        return isCaughtUp() && guard.isUndisputed();
     }
 
     private boolean isCaughtUp() {
@@ -238,7 +238,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
         }
 
         @Override
-        public void trustChanged() {
+        public void decisionChanged() {
             apply.proceed();
         }
 

@@ -156,7 +156,7 @@ final class DivergenceHandler {
             if (!decision.problem().equals(before.problem())) {
                 decision.problem().ifPresent(text -> LOG.error("{}: {}", context.name(), text));
             }
-            events.trustChanged();
+            events.decisionChanged();
         }
     }
 

@@ -82,7 +82,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         void handOver(List<PeerId> candidates);
 
         /** The {@link DivergenceGuard} may allow more than before. */
-        void trustChanged();
+        void decisionChanged();
 
         void halt(Throwable cause);
     }
@@ -91,7 +91,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
             ReplicaContext context, Outcomes outcomes, StoredState stored, Sender sender, Events events) {
         this.context = context;
         digest = outcomes.digest();
-        guard = outcomes.trust();
+        guard = outcomes.guard();
         this.stored = stored;
         this.sender = sender;
         this.events = events;

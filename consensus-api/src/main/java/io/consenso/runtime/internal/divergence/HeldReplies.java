@@ -123,7 +123,7 @@ final class HeldReplies implements ReplyGate {
     private boolean isFirstSealed() {
         return !held.isEmpty()
                 && held.element().index() <= outcomes.seals().sealedTo(endedIndex)
-                && outcomes.trust().mayServe();
+                && outcomes.guard().mayServe();
     }
 
     private void release() {

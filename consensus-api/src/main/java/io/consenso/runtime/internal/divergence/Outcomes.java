@@ -44,7 +44,7 @@ public final class Outcomes implements StatePart {
     private final boolean hasAdmission;
     private final RunningDigest digest = new RunningDigest();
     private final OutcomeRecorder recorder = new OutcomeRecorder(digest);
-    private final DivergenceGuard trust;
+    private final DivergenceGuard guard;
     private final Replay replay;
     private final Seals seals;
     private final SealPreview preview;
@@ -62,8 +62,8 @@ public final class Outcomes implements StatePart {
         apply = loop.apply();
         log = loop.log().tail();
         hasAdmission = apply.replication().newAdmission(context.name()).isPresent();
-        trust = new DivergenceGuard(tolerance(context.options(), isPlain() && !context.countsOnSeals()));
-        seals = new Seals(context, trust, replay, comparison::mismatchChanged);
+        guard = new DivergenceGuard(tolerance(context.options(), isPlain() && !context.countsOnSeals()));
+        seals = new Seals(context, guard, replay, comparison::mismatchChanged);
         preview = new SealPreview(context.name(), digest, replay, seals);
     }
 
@@ -98,8 +98,8 @@ public final class Outcomes implements StatePart {
         return seals;
     }
 
-    public DivergenceGuard trust() {
-        return trust;
+    public DivergenceGuard guard() {
+        return guard;
     }
 
     public Replay replay() {
@@ -123,8 +123,8 @@ public final class Outcomes implements StatePart {
             seals.check(batch.seal());
         }
         recorder.beginEntry(seals.roomBytes());
-        boolean stalls = !trust.mayServe() && apply.isAwaited(batch);
-        trust.setStalled(stalls);
+        boolean stalls = !guard.mayServe() && apply.isAwaited(batch);
+        guard.setStalled(stalls);
         return !stalls;
     }
 
@@ -177,7 +177,7 @@ public final class Outcomes implements StatePart {
     /** Holds the replica until a seal confirms the failure of a call. Returns false unless the entry may have a seal. */
     @Override
     public boolean verifiesLater(long index, long timeMillis, PresumedDiskError failure) {
-        if (!hasSeals || trust.acceptsDifferences() || !replay.covers(index, timeMillis)) {
+        if (!hasSeals || guard.acceptsDifferences() || !replay.covers(index, timeMillis)) {
             return false;
         }
         String text = "entry " + index + " fails on " + context.self() + " with " + failure.getMessage();
@@ -231,7 +231,7 @@ public final class Outcomes implements StatePart {
     /** Compares the state with the seals in the rest of the stored log. */
     @Override
     public void afterEntries(long appliedIndex) {
-        if (hasSeals && trust.tolerance() != Tolerance.ALL) {
+        if (hasSeals && guard.tolerance() != Tolerance.ALL) {
             preview.readTo(appliedIndex, log);
         }
     }
@@ -239,7 +239,7 @@ public final class Outcomes implements StatePart {
     /** Returns whether queries and subscribers may see the state at this index. */
     @Override
     public boolean mayShow(long appliedIndex) {
-        return trust.mayServe() && !preview.refutes(appliedIndex);
+        return guard.mayServe() && !preview.refutes(appliedIndex);
     }
 
     /**
@@ -251,12 +251,12 @@ public final class Outcomes implements StatePart {
         boolean isReplaying = hasSeals && index < Math.min(commitIndex, replay.lastIndex());
         return !isReplaying
                 && mayShow(index)
-                && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed() && !seals.hasUnsealedReplay());
+                && (isRequested ? guard.mayTakeSnapshot() : guard.isUndisputed() && !seals.hasUnsealedReplay());
     }
 
     /** Returns whether a seal may still refute the state that the replica had at this index. */
     public boolean awaitsSeal(long index) {
-        return trust.tolerance() != Tolerance.ALL && seals.hasUnsealedUpTo(index);
+        return guard.tolerance() != Tolerance.ALL && seals.hasUnsealedUpTo(index);
     }
 
     @Override
@@ -268,7 +268,7 @@ public final class Outcomes implements StatePart {
     public void restore(SnapshotHeader header, Version group, long index) {
         digest.restore(header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty());
         useVersion(group);
-        trust.setStalled(false);
+        guard.setStalled(false);
         if (hasSeals) {
             seals.restore(index, (int) digest.mark());
         }

@@ -41,12 +41,12 @@ public final class DiskReplacementRequests {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.ReplacementWishes");
 
     /** Exceeds the longest pause between two wishes of a voter. */
-    private static final long WISH_LASTS_NANOS = Duration.ofSeconds(20).toNanos();
+    private static final long REQUEST_LASTS_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final ReplicaContext context;
     private final StoredState stored;
-    private final Handshakes introductions;
-    private final JoinHandshake invitations;
+    private final Handshakes handshakes;
+    private final JoinHandshake joinHandshake;
     private final SurvivingVoter survivor;
     private final StorageReplacement.Changes changes;
     private final BooleanSupplier takeOver;
@@ -76,8 +76,8 @@ public final class DiskReplacementRequests {
             BooleanSupplier takeOver) {
         this.context = context;
         stored = log.stored();
-        introductions = formation.introductions();
-        invitations = formation.invitations();
+        handshakes = formation.handshakes();
+        joinHandshake = formation.joinHandshake();
         survivor = new SurvivingVoter(context, engine, log, formation.mismatches());
         this.changes = changes;
         this.takeOver = takeOver;
@@ -88,18 +88,18 @@ public final class DiskReplacementRequests {
      *
      * @param isChanging whether the engine was asked for a change that has not ended
      */
-    public void onGreeting(Hello greeting, Progress progress, boolean isChanging) {
+    public void onHello(Hello hello, Progress progress, boolean isChanging) {
         Membership members = progress.membership();
         boolean isBusy = isBusy(members, isChanging);
-        PeerId peer = greeting.wishOf().orElse(greeting.from());
-        if (invited != null && invitations.answerOf(invited.peer).isPresent()) {
+        PeerId peer = hello.forwardedFor().orElse(hello.from());
+        if (invited != null && joinHandshake.answerOf(invited.peer).isPresent()) {
             onAnswer(invited, progress);
         } else if (!members.contains(peer)) {
-            if (greeting.wishOf().isPresent() || greeting.asksForReplacement()) {
-                addAgain(peer, greeting, progress, isBusy);
+            if (hello.forwardedFor().isPresent() || hello.asksForReplacement()) {
+                addAgain(peer, hello, progress, isBusy);
             }
-        } else if (greeting.wishOf().isEmpty() && greeting.asksForReplacement() && hasOtherStorage(greeting, members)) {
-            replace(greeting, progress, isBusy);
+        } else if (hello.forwardedFor().isEmpty() && hello.asksForReplacement() && hasOtherStorage(hello, members)) {
+            replace(hello, progress, isBusy);
         }
     }
 
@@ -119,14 +119,14 @@ public final class DiskReplacementRequests {
         }
     }
 
-    private boolean hasOtherStorage(Hello wish, Membership members) {
-        return stored.peers().isOther(wish.from(), wish.storageId())
-                || (members.index() == 0 && stored.record().isDisputed(wish.from()));
+    private boolean hasOtherStorage(Hello request, Membership members) {
+        return stored.peers().isOther(request.from(), request.storageId())
+                || (members.index() == 0 && stored.record().isDisputed(request.from()));
     }
 
-    private void replace(Hello wish, Progress progress, boolean isBusy) {
+    private void replace(Hello request, Progress progress, boolean isBusy) {
         Membership members = progress.membership();
-        PeerId peer = wish.from();
+        PeerId peer = request.from();
         Attempt running = attempts.get(peer);
         // The change waits for the storage that is lost, so the new request must take its place.
         boolean isBeingAdded = !members.isVoter(peer)
@@ -135,8 +135,8 @@ public final class DiskReplacementRequests {
                         .isPresent();
         if (survivor.blocksWrites(peer, members)
                 || (progress.leader().isEmpty() && survivor.blocksElections(peer, members))) {
-            replaceWithoutLeader(wish, progress);
-        } else if (progress.role() != Role.LEADER || (running != null && running.storageId == wish.storageId())) {
+            replaceWithoutLeader(request, progress);
+        } else if (progress.role() != Role.LEADER || (running != null && running.storageId == request.storageId())) {
             return;
         } else if (survivor.blocksElections(peer, members)) {
             warn(
@@ -144,7 +144,7 @@ public final class DiskReplacementRequests {
                     "the settings do not fit one voter less. While " + context.self() + " still leads, exchange " + peer
                             + " for a voter with another name, in one change");
         } else if (isBeingAdded || (members.isVoter(peer) && !isBusy)) {
-            attempt(peer, wish.storageId(), () -> new StorageReplacement(changes, peer).begin(members));
+            attempt(peer, request.storageId(), () -> new StorageReplacement(changes, peer).begin(members));
         } else if (running == null) {
             warn(peer, isBusy ? "another change of the members is in progress" : "it is no voter; call replaceStorage");
         }
@@ -154,12 +154,12 @@ public final class DiskReplacementRequests {
      * Invites the voter first. Its answer shows that the wish is no late frame, and that it has stored its place.
      * So it is added again even if this replica crashes after the removal.
      */
-    private void replaceWithoutLeader(Hello wish, Progress progress) {
-        PeerId peer = wish.from();
-        if (mayContinueAlone(peer, progress) && !invitations.isInvited(peer)) {
+    private void replaceWithoutLeader(Hello request, Progress progress) {
+        PeerId peer = request.from();
+        if (mayContinueAlone(peer, progress) && !joinHandshake.isInvited(peer)) {
             Place place = Places.offeredTo(peer, progress.membership()).orElseThrow();
-            invited = new Returning(peer, wish.storageId(), place);
-            invitations.invite(peer, progress.membership());
+            invited = new Returning(peer, request.storageId(), place);
+            joinHandshake.invite(peer, progress.membership());
         }
     }
 
@@ -172,8 +172,8 @@ public final class DiskReplacementRequests {
     }
 
     private void onAnswer(Returning voter, Progress progress) {
-        boolean isSameStorage = invitations.answerOf(voter.peer).equals(OptionalLong.of(voter.storageId));
-        invitations.withdraw(Set.of(voter.peer));
+        boolean isSameStorage = joinHandshake.answerOf(voter.peer).equals(OptionalLong.of(voter.storageId));
+        joinHandshake.withdraw(Set.of(voter.peer));
         invited = null;
         if (!isSameStorage
                 || !stored.peers().isOther(voter.peer, voter.storageId)
@@ -196,18 +196,18 @@ public final class DiskReplacementRequests {
     }
 
     /** The voter has no log, so it asks the founders and the members that have greeted it. They pass its wish on. */
-    private void addAgain(PeerId peer, Hello wish, Progress progress, boolean isBusy) {
+    private void addAgain(PeerId peer, Hello request, Progress progress, boolean isBusy) {
         Membership members = progress.membership();
-        Place place = wish.said().getPlace();
-        if (!wish.said().hasPlace() || Places.isGivenUp(place, members) || isBusy) {
+        Place place = request.said().getPlace();
+        if (!request.said().hasPlace() || Places.isGivenUp(place, members) || isBusy) {
             return;
         } else if (progress.role() != Role.LEADER) {
             progress.leader()
-                    .filter(leader -> wish.wishOf().isEmpty())
-                    .ifPresent(leader -> introductions.passWishOn(leader, peer, place));
+                    .filter(leader -> request.forwardedFor().isEmpty())
+                    .ifPresent(leader -> handshakes.forwardReplacementRequest(leader, peer, place));
             return;
         }
-        add(new Returning(peer, wish.storageId(), place), members);
+        add(new Returning(peer, request.storageId(), place), members);
     }
 
     private void add(Returning voter, Membership members) {
@@ -223,13 +223,13 @@ public final class DiskReplacementRequests {
     /** A wish comes from another process, so one that would lead to invalid members must not halt this replica. */
     private void attempt(PeerId peer, long storageId, Supplier<CompletableFuture<Membership>> change) {
         try {
-            follow(peer, storageId, change.get());
+            onAttempt(peer, storageId, change.get());
         } catch (IllegalArgumentException e) {
             warn(peer, String.valueOf(e.getMessage()));
         }
     }
 
-    private void follow(PeerId peer, long storageId, CompletableFuture<Membership> replacement) {
+    private void onAttempt(PeerId peer, long storageId, CompletableFuture<Membership> replacement) {
         attempts.put(peer, new Attempt(storageId, replacement.whenComplete((members, failure) -> {
             if (failure == null) {
                 failures.remove(peer);
@@ -243,7 +243,7 @@ public final class DiskReplacementRequests {
 
     private void warn(PeerId peer, String reason) {
         String text = "cannot replace the lost storage of " + peer + " yet: " + reason;
-        long endsAt = context.host().nanoTime() + WISH_LASTS_NANOS;
+        long endsAt = context.host().nanoTime() + REQUEST_LASTS_NANOS;
         context.problems()
                 .report(
                         HealthProblems.Kind.PEER_MISSES_LOG,

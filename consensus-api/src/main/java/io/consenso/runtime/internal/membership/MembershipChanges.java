@@ -38,7 +38,7 @@ public final class MembershipChanges extends LoopTask {
         GroupFormation formation = bootstrap.formation();
         EngineFactory<?> protocol = loop.setup().engine();
         changes = new MembershipRequests(
-                context, stored, formation.invitations(), protocol, versions, loop.apply()::version);
+                context, stored, formation.joinHandshake(), protocol, versions, loop.apply()::version);
         naming = new StorageNaming(stored.peers(), formation, versions, loop.apply()::version);
         replacements = new DiskReplacementRequests(context, protocol, loop.log(), formation, this::change, takeOver);
         bootstrap.onHello(this::onHello);
@@ -63,8 +63,8 @@ public final class MembershipChanges extends LoopTask {
     }
 
     private void onHello(Hello hello) {
-        naming.onGreeting(hello, loop.progress());
-        replacements.onGreeting(hello, loop.progress(), changes.isSubmitted());
+        naming.onHello(hello, loop.progress());
+        replacements.onHello(hello, loop.progress(), changes.isSubmitted());
     }
 
     @Override

@@ -43,12 +43,12 @@ public final class MembershipRequests {
 
     private final ReplicaContext context;
     private final StoredState stored;
-    private final JoinHandshake invitations;
+    private final JoinHandshake joinHandshake;
     private final EngineFactory<?> engine;
     private final VersionAgreement versions;
     private final Supplier<Version> version;
 
-    private Optional<Membership> followed = Optional.empty();
+    private Optional<Membership> lastMembers = Optional.empty();
 
     /** The index since which the members have only gained storage ids. No request fails because of such an entry. */
     private long sameSince;
@@ -116,13 +116,13 @@ public final class MembershipRequests {
     public MembershipRequests(
             ReplicaContext context,
             StoredState stored,
-            JoinHandshake invitations,
+            JoinHandshake joinHandshake,
             EngineFactory<?> engine,
             VersionAgreement versions,
             Supplier<Version> version) {
         this.context = context;
         this.stored = stored;
-        this.invitations = invitations;
+        this.joinHandshake = joinHandshake;
         this.engine = engine;
         this.versions = versions;
         this.version = version;
@@ -228,7 +228,7 @@ public final class MembershipRequests {
             request.withdrawAddresses = offerAddresses(request, progress.membership());
             request.invited = added(request, progress);
             request.returning.ifPresent(request.invited::add);
-            request.invited.forEach(peer -> invitations.invite(peer, progress.membership()));
+            request.invited.forEach(peer -> joinHandshake.invite(peer, progress.membership()));
             // A voter may have failed a moment ago.
             versions.forgetReports();
         } catch (IllegalArgumentException e) {
@@ -262,16 +262,16 @@ public final class MembershipRequests {
         }
         Set<PeerId> silent = request.isSubmitted ? Set.of() : versions.silent(added(request, progress));
         for (PeerId peer : request.invited) {
-            if (!invitations.isInvited(peer)
-                    || (silent.contains(peer) && invitations.answerOf(peer).isPresent())) {
-                invitations.invite(peer, progress.membership());
+            if (!joinHandshake.isInvited(peer)
+                    || (silent.contains(peer) && joinHandshake.answerOf(peer).isPresent())) {
+                joinHandshake.invite(peer, progress.membership());
             }
         }
     }
 
     /** Returns why the storage of a member that has answered cannot be replaced; empty if it can. */
     private Optional<String> returnRefusal(PeerId peer) {
-        return stored.peers().counts(peer, invitations.answerOf(peer).orElseThrow())
+        return stored.peers().counts(peer, joinHandshake.answerOf(peer).orElseThrow())
                 ? Optional.of(peer + " still uses the storage that the group knows")
                 : Optional.empty();
     }
@@ -313,14 +313,14 @@ public final class MembershipRequests {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
         unknown.removeIf(peer -> storageOf(peer) != FoundingRecord.NONE
                 || (stored.peers().isMember(peer) && stored.record().isAgreed()));
-        request.returning.filter(peer -> invitations.answerOf(peer).isEmpty()).ifPresent(unknown::add);
+        request.returning.filter(peer -> joinHandshake.answerOf(peer).isEmpty()).ifPresent(unknown::add);
         return unknown;
     }
 
     private long storageOf(PeerId peer) {
         return stored.peers().isMember(peer)
                 ? stored.peers().counted(peer)
-                : invitations.answerOf(peer).orElse(FoundingRecord.NONE);
+                : joinHandshake.answerOf(peer).orElse(FoundingRecord.NONE);
     }
 
     private Membership withStorageIds(Membership requested, Membership current) {
@@ -341,13 +341,14 @@ public final class MembershipRequests {
     /** Completes the requests that the last poll has decided. */
     public synchronized void afterPoll(Progress progress, long nowNanos) {
         Membership members = progress.membership();
-        if (!followed.equals(Optional.of(members))
-                && followed.filter(before -> StorageIds.areOnlyAdded(before, members))
+        if (!lastMembers.equals(Optional.of(members))
+                && lastMembers
+                        .filter(before -> StorageIds.areOnlyAdded(before, members))
                         .isEmpty()) {
             sameSince = members.index();
         }
         // Also if they are equal: the same object is compared at once.
-        followed = Optional.of(members);
+        lastMembers = Optional.of(members);
         requests.removeIf(request -> isDecided(request, progress, nowNanos));
     }
 
@@ -356,13 +357,13 @@ public final class MembershipRequests {
         boolean isWanted = leadsTo(members, request.requested);
         if (isWanted && members.change().isEmpty() && members.index() <= progress.commitIndex()) {
             request.withdrawAddresses.run();
-            invitations.withdraw(request.invited);
+            joinHandshake.withdraw(request.invited);
             context.callbacks().complete(() -> request.future.complete(members));
             return true;
         }
         if (isWanted && !request.isBegun) {
             request.isBegun = true;
-            invitations.withdraw(request.invited);
+            joinHandshake.withdraw(request.invited);
             request.invited = Set.of();
         }
         long age = nowNanos - request.beginsBeforeNanos;
@@ -370,7 +371,7 @@ public final class MembershipRequests {
                 request.isBegun ? failureAfterBegin(isWanted, age) : failureBeforeBegin(request, progress, age);
         failure.ifPresent(reason -> {
             request.withdrawAddresses.run();
-            invitations.withdraw(request.invited);
+            joinHandshake.withdraw(request.invited);
             context.callbacks().fail(request.future, reason);
         });
         return failure.isPresent();

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
  */
 public final class StorageNaming {
     private final PeerStorages peers;
-    private final JoinHandshake invitations;
-    private final StorageIdUpgrade adoption;
+    private final JoinHandshake joinHandshake;
+    private final StorageIdUpgrade idUpgrade;
     private final VersionAgreement versions;
     private final Supplier<Version> version;
 
@@ -49,23 +49,23 @@ public final class StorageNaming {
     public StorageNaming(
             PeerStorages peers, GroupFormation formation, VersionAgreement versions, Supplier<Version> version) {
         this.peers = peers;
-        invitations = formation.invitations();
-        adoption = formation.adoption();
+        joinHandshake = formation.joinHandshake();
+        idUpgrade = formation.idUpgrade();
         this.versions = versions;
         this.version = version;
     }
 
     /** Invites a late founder, and records its answer. */
-    public void onGreeting(Hello greeting, Progress progress) {
-        PeerId from = greeting.from();
-        boolean isLate = adoption.isOpen() ? adoption.awaitsEntryOf(greeting) : lacksId(from);
+    public void onHello(Hello hello, Progress progress) {
+        PeerId from = hello.from();
+        boolean isLate = idUpgrade.isOpen() ? idUpgrade.awaitsEntryOf(hello) : lacksId(from);
         if (progress.role() != Role.LEADER || !isLate) {
             return;
         }
-        if (greeting.kind() == Envelope.Kind.HELLO) {
-            invitations.inviteOnce(greeting);
-        } else if (greeting.isAnswer() && greeting.isOfMember() && greeting.number() != 0) {
-            late.put(from, greeting.storageId());
+        if (hello.kind() == Envelope.Kind.HELLO) {
+            joinHandshake.inviteOnce(hello);
+        } else if (hello.isAnswer() && hello.isOfMember() && hello.number() != 0) {
+            late.put(from, hello.storageId());
         }
     }
 
@@ -95,8 +95,8 @@ public final class StorageNaming {
     }
 
     private Optional<Membership> named(Membership members) {
-        if (adoption.isOpen()) {
-            return adoption.common().map(record -> StorageIds.added(members, record::idOf));
+        if (idUpgrade.isOpen()) {
+            return idUpgrade.common().map(record -> StorageIds.added(members, record::idOf));
         }
         return late.isEmpty()
                 ? Optional.empty()

@@ -68,7 +68,7 @@ public final class AddressBook {
     }
 
     /** Replaces the members of a group. */
-    public synchronized void follow(String group, Membership members) {
+    public synchronized void onMembers(String group, Membership members) {
         Map<PeerId, String> now = addressesIn(members);
         now.remove(self);
         // First add, so that an address which stays is never without a group.

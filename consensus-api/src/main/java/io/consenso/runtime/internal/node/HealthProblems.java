@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what a replica retries without success, each with its cause and its remedy, for its health and its advice. A
- * part reports an obstacle at each failed attempt. It ends when the part clears it, or some time after the last report.
+ * part reports a problem at each failed attempt. It ends when the part clears it, or some time after the last report.
  * Thread-safe. Reading takes no lock, because virtual threads check the health.
  */
 public final class HealthProblems {
@@ -26,9 +26,9 @@ public final class HealthProblems {
     private final Host host;
 
     /** Replaced under the lock, and never changed. */
-    private volatile Map<Key, Obstacle> reported = Map.of();
+    private volatile Map<Key, Problem> reported = Map.of();
 
-    /** Where an obstacle appears. */
+    /** Where a problem appears. */
     private enum Effect {
         /** The replica is not ready. */
         STOPS,
@@ -62,7 +62,7 @@ public final class HealthProblems {
 
     private record Key(Kind kind, @Nullable PeerId peer) {}
 
-    private record Obstacle(String text, BooleanSupplier holds, long atNanos, long loggedAtNanos) {}
+    private record Problem(String text, BooleanSupplier holds, long atNanos, long loggedAtNanos) {}
 
     public HealthProblems(Host host) {
         this.host = host;
@@ -78,19 +78,19 @@ public final class HealthProblems {
         return report(kind, peer, text, () -> true);
     }
 
-    /** Reports an obstacle that lasts while {@code holds} is true. Any thread calls that, so it must not wait. */
+    /** Reports a problem that lasts while {@code holds} is true. Any thread calls that, so it must not wait. */
     public synchronized boolean report(Kind kind, @Nullable PeerId peer, String text, BooleanSupplier holds) {
         long now = host.nanoTime();
         Key key = new Key(kind, peer);
-        Obstacle before = reported.get(key);
+        Problem before = reported.get(key);
         long loggedAt = before != null && now - before.loggedAtNanos() < LOG_PAUSE_NANOS ? before.loggedAtNanos() : now;
-        Map<Key, Obstacle> next = new LinkedHashMap<>(reported);
-        next.put(key, new Obstacle(ForeignText.line(text), holds, now, loggedAt));
+        Map<Key, Problem> next = new LinkedHashMap<>(reported);
+        next.put(key, new Problem(ForeignText.line(text), holds, now, loggedAt));
         reported = next;
         return before == null || loggedAt != before.loggedAtNanos();
     }
 
-    /** Ends the obstacles of this kind. */
+    /** Ends the problems of this kind. */
     public void clear(Kind kind) {
         clearIf(key -> key.kind() == kind);
     }
@@ -101,7 +101,7 @@ public final class HealthProblems {
 
     private synchronized void clearIf(Predicate<Key> hasEnded) {
         if (reported.keySet().stream().anyMatch(hasEnded)) {
-            Map<Key, Obstacle> next = new LinkedHashMap<>(reported);
+            Map<Key, Problem> next = new LinkedHashMap<>(reported);
             next.keySet().removeIf(hasEnded);
             reported = next;
         }
@@ -131,8 +131,8 @@ public final class HealthProblems {
                 .filter(each -> isWanted.test(each.getKey().kind().effect))
                 .filter(each -> now - each.getValue().atNanos() < each.getKey().kind().lastsNanos)
                 .map(Map.Entry::getValue)
-                .filter(obstacle -> obstacle.holds().getAsBoolean())
-                .map(Obstacle::text)
+                .filter(problem -> problem.holds().getAsBoolean())
+                .map(Problem::text)
                 .limit(SHOWN_MAX)
                 .collect(Collectors.joining("; "));
         return text.isEmpty() ? Optional.empty() : Optional.of(text);

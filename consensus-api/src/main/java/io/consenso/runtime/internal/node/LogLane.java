@@ -139,7 +139,7 @@ public final class LogLane {
     }
 
     private void checkSpace() {
-        space.follow(storage.hasSpace() && !isHolding);
+        space.onSpaceCheck(storage.hasSpace() && !isHolding);
         if (!space.isLow()) {
             isCheckDue = false;
         } else if (!isCheckDue) {

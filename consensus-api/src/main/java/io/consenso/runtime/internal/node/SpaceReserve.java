@@ -43,7 +43,7 @@ public final class SpaceReserve {
     }
 
     /** Log lane. */
-    void follow(boolean hasSpace) {
+    void onSpaceCheck(boolean hasSpace) {
         isLow = !hasSpace;
         isFull = isLow && graceBytes <= 0;
         if (hasSpace) {

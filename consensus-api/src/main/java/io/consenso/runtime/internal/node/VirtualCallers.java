@@ -93,7 +93,7 @@ public final class VirtualCallers {
     }
 
     /** Runs a task for an earlier request, after all requests so far. No limit applies. */
-    public void follow(CompletableFuture<?> future, Runnable task) {
+    public void runAfterRequests(CompletableFuture<?> future, Runnable task) {
         enqueue(new Request(0, future, task));
     }
 

@@ -24,7 +24,7 @@ final class IncomingCalls {
     private final MemberChannel channel;
     private final AdminCalls admin;
     private final Supplier<Progress> progress;
-    private final RequestDeduplicator tickets = new RequestDeduplicator();
+    private final RequestDeduplicator deduplicator = new RequestDeduplicator();
 
     IncomingCalls(ReplicaContext context, MemberChannel channel, AdminCalls admin, Supplier<Progress> progress) {
         this.context = context;
@@ -43,7 +43,7 @@ final class IncomingCalls {
             var unused = execute(from, call);
         } else {
             long ticket = channel.newNumber();
-            tickets.issue(ticket, from);
+            deduplicator.issue(ticket, from);
             channel.send(from, answerTo(call).setTicket(ticket));
         }
     }
@@ -60,7 +60,7 @@ final class IncomingCalls {
 
     private void redeem(PeerId from, MemberCall call) {
         Optional<CompletableFuture<ClientReply>> reply =
-                tickets.redeem(call.getTicket(), from, () -> execute(from, call));
+                deduplicator.redeem(call.getTicket(), from, () -> execute(from, call));
         MemberCall.Builder answer = answerTo(call);
         if (reply.isEmpty()) {
             answer.setReply(ClientReply.newBuilder()

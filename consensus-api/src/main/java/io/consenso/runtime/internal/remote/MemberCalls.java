@@ -188,7 +188,7 @@ public final class MemberCalls implements Transport.Receiver {
         }
     }
 
-    /** Any progress shows that the obstacle has ended, long before the notices are missed. */
+    /** Any progress shows that the problem has ended, long before the notices are missed. */
     private void onUndeliverable(PeerId from, String reason) {
         Progress before = loop.end().progress();
         HealthProblems.Kind kind = before.leader().equals(Optional.of(from))

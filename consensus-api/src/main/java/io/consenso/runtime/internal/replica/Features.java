@@ -69,7 +69,7 @@ final class Features {
         clocks = new ClockRounds(loop);
         digests = new DigestComparison(loop, catchUp, transfer);
         Outcomes outcomes = digests.outcomes();
-        guard = outcomes.trust();
+        guard = outcomes.guard();
         effects = new StateEffects(context, loop.apply(), outcomes, new GroupTimers(loop, clocks));
         check = new StateCheck(loop, digests, effects);
         checks = new CheckRequests(loop, check);

@@ -45,7 +45,7 @@ public final class SnapshotTransfer {
     private static final int UNANSWERED_MAX = 2;
 
     private final String name;
-    private final HealthProblems obstacles;
+    private final HealthProblems problems;
     private final MemberKind kind;
     private final IntactSnapshots store;
     private final Host host;
@@ -93,7 +93,7 @@ public final class SnapshotTransfer {
             Consumer<Stored> onFetched,
             Consumer<Fetch> onFailed) {
         name = context.name();
-        obstacles = context.problems();
+        problems = context.problems();
         this.kind = kind;
         this.store = store;
         host = context.host();
@@ -363,7 +363,7 @@ public final class SnapshotTransfer {
 
     private void failed(String step, IOException cause) {
         String text = step + " failed; retrying (" + cause + "). If this lasts, enlarge or replace the disk";
-        if (obstacles.report(HealthProblems.Kind.FETCH_FAILS, text)) {
+        if (problems.report(HealthProblems.Kind.FETCH_FAILS, text)) {
             LOG.warn("{}: {}", name, text, cause);
         }
     }

@@ -37,7 +37,7 @@ public final class SnapshotWriter {
     private final IntactSnapshots store;
     private final Host.Lane lane;
     private final Callbacks callbacks;
-    private final HealthProblems obstacles;
+    private final HealthProblems problems;
     private final BooleanSupplier mayReplace;
     private volatile boolean isAbandoned;
 
@@ -47,7 +47,7 @@ public final class SnapshotWriter {
         this.store = store;
         this.lane = lane;
         callbacks = context.callbacks();
-        obstacles = context.problems();
+        problems = context.problems();
     }
 
     /** Returns the cause and the remedy of a failed snapshot. */
@@ -82,7 +82,7 @@ public final class SnapshotWriter {
                 }
                 durable = store.latest();
                 SnapshotMeta newest = durable.orElseThrow().meta();
-                obstacles.clear(HealthProblems.Kind.SNAPSHOT_FAILS);
+                problems.clear(HealthProblems.Kind.SNAPSHOT_FAILS);
                 checkpoints.forEach(future -> callbacks.complete(() -> future.complete(newest)));
             } catch (Throwable t) {
                 boolean isEmpty = t instanceof NonEmptySnapshot.EmptyException;
@@ -90,7 +90,7 @@ public final class SnapshotWriter {
                     LOG.info("{}: stops without a snapshot, because the state machine has written nothing", name);
                 } else if (!isAbandoned) {
                     LOG.warn("{}: writing the snapshot at {} failed; retrying later", name, meta.index(), t);
-                    obstacles.report(HealthProblems.Kind.SNAPSHOT_FAILS, explain(t));
+                    problems.report(HealthProblems.Kind.SNAPSHOT_FAILS, explain(t));
                 }
                 Throwable failure = isAbandoned || isEmpty ? ReplicaContext.closedFault() : t;
                 checkpoints.forEach(future -> callbacks.fail(future, failure));

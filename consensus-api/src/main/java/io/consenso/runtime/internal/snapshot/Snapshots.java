@@ -65,7 +65,7 @@ public final class Snapshots {
         int chunkBytesMax = (int) Math.min(
                 context.options().snapshotChunkBytes(),
                 FetchWindow.chunkBytesMax(context.node().budget()));
-        DivergenceGuard guard = digests.outcomes().trust();
+        DivergenceGuard guard = digests.outcomes().guard();
         Sender sender = loop.frames()::sendToAnyStorage;
         writer = new SnapshotWriter(context, store, writing, guard::mayTakeSnapshot);
         server = new SnapshotServer(context, store, transferring, sender, loop.end()::progress, this::checkpoint);

@@ -13,16 +13,16 @@ final class HealthProblemsTest {
     /** A virtual thread may check the health, and lose its carrier at any point. */
     @Test
     void aReaderThatStallsDelaysNoReport() {
-        HealthProblems obstacles = new HealthProblems(Host.system());
-        obstacles.report(HealthProblems.Kind.SNAPSHOT_FAILS, null, "first", () -> {
+        HealthProblems problems = new HealthProblems(Host.system());
+        problems.report(HealthProblems.Kind.SNAPSHOT_FAILS, null, "first", () -> {
             FutureTask<Boolean> report =
-                    new FutureTask<>(() -> obstacles.report(HealthProblems.Kind.FETCH_FAILS, "second"));
+                    new FutureTask<>(() -> problems.report(HealthProblems.Kind.FETCH_FAILS, "second"));
             new Thread(report).start();
             assertThat(report).succeedsWithin(30, TimeUnit.SECONDS);
             return true;
         });
 
-        assertThat(obstacles.warnings()).contains("first");
-        assertThat(obstacles.explanations()).contains("first; second");
+        assertThat(problems.warnings()).contains("first");
+        assertThat(problems.explanations()).contains("first; second");
     }
 }

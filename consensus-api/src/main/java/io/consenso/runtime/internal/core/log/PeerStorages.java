@@ -92,7 +92,7 @@ public final class PeerStorages {
     }
 
     /** Sets the members according to the log. */
-    void follow(Membership members) {
+    void onMembers(Membership members) {
         Map<PeerId, Long> before = new HashMap<>();
         names().forEach(name -> before.put(name, counted(name)));
         membership = Optional.of(members);
@@ -106,7 +106,7 @@ public final class PeerStorages {
         refresh();
     }
 
-    /** Returns whether {@link #follow(Membership)} was called. */
+    /** Returns whether {@link #onMembers(Membership)} was called. */
     boolean knowsMembers() {
         return membership.isPresent();
     }

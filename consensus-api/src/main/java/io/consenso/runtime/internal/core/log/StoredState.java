@@ -329,7 +329,7 @@ public final class StoredState {
     }
 
     /** Sets the members according to the log. */
-    public void follow(Membership members) {
+    public void onMembers(Membership members) {
         if (peers.knowsMembers()) {
             counts.retain(members);
             // A replica whose snapshot is lost must still know that it has peers.
@@ -339,7 +339,7 @@ public final class StoredState {
                 changed |= !isFounder && !peer.equals(self) && counts.expect(peer);
             }
         }
-        peers.follow(members);
+        peers.onMembers(members);
         if (peers.isListed() && members.isVoter(self)) {
             setPlace(Optional.empty());
         }
