@@ -63,7 +63,7 @@ class FirstSightMutantTest {
             new Mutant(
                     "any-member-admits-a-founder",
                     "Only a leader invites a late founder.",
-                    "consensus-api/StorageNaming.java",
+                    "consensus-api/StorageIdProposal.java",
                     "progress.role() != Role.LEADER || !isLate",
                     "!peers.isListed() || !isLate"),
             new Mutant(

@@ -55,7 +55,7 @@ public final class Bootstrap extends LoopTask {
         return formation;
     }
 
-    /** Sets what sees the introductions of processes that belong to this group, or want to. */
+    /** Sets the handler for the hellos of processes that belong to this group, or want to join it. */
     public void onHello(Consumer<Hello> handler) {
         listener = handler;
     }

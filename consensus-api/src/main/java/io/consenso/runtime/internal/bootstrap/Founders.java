@@ -9,8 +9,8 @@ import io.consenso.runtime.proto.GroupConfig;
 import java.util.Optional;
 
 /**
- * Knows with whom a replica forms the group: with the founders of its start, or with those that it was given later. Loop
- * lane only.
+ * Provides the founders with which a replica forms the group: those in its settings, or those that it was given after
+ * its start. Loop lane only.
  */
 record Founders(GroupSetup<?> setup, StoredState stored) {
     /** Returns the group to form; empty if this replica waits to join one. */

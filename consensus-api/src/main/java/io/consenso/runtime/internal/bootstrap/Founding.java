@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the founders agree on one {@link FoundingRecord}. Loop lane only.
  *
- * <p>The first founder collects the storage ids and proposes them. Each storage binds itself to one record, durably, even
- * if that names an earlier storage of its replica. The record is agreed when a storage of <em>each</em> founder in it is
- * bound to it. So no second record is agreed while one of them keeps its storage. A majority is not sufficient, because
- * two majorities may share only a founder that has lost its storage in between.
+ * <p>The first founder collects the storage ids and proposes them. Each storage binds itself to one record, durably,
+ * even if the record names an earlier storage of its replica. The record is agreed when a storage of <em>each</em>
+ * founder in it is bound to it. So no second record is agreed while one of these founders keeps its storage. A majority
+ * is not sufficient, because two majorities may share only a founder that has lost its storage in between.
  */
 final class Founding {
     /** How long the founders in {@code formWithout} get to answer. One of them may know that the group exists. */
@@ -39,10 +39,13 @@ final class Founding {
     private final FoundingInquiry inquiry;
     private final long graceEndsAt;
 
-    /** The last question of each peer. */
+    /** The last {@code HELLO} of each peer. This class calls it a question, and {@code HELLO_CONFIRMED} an answer. */
     private final Map<PeerId, Hello> questions = new TreeMap<>();
 
-    /** The numbers of this replica's questions. A new storage of a peer gets a new one, so a lost one is not heard. */
+    /**
+     * The random number in this replica's questions to each peer. An answer counts only if it repeats the number. When
+     * a peer appears with a new storage, it gets a new number, so late answers of its lost storage are ignored.
+     */
     private final Map<PeerId, Long> numbers = new TreeMap<>();
 
     private final Map<PeerId, Hello> answers = new TreeMap<>();
@@ -67,7 +70,10 @@ final class Founding {
         return numbers.computeIfAbsent(peer, unused -> context.host().random().nextLong() | 1);
     }
 
-    /** Records a question. Returns whether the peer has news, so that it must be asked at once. */
+    /**
+     * Records a question. Returns whether the peer is new, has another storage or record, or has become a member. The
+     * caller must then ask the peer at once.
+     */
     boolean onQuestion(Hello question) {
         Hello before = questions.put(question.from(), question);
         if (before == null || before.storageId() != question.storageId()) {
@@ -91,7 +97,7 @@ final class Founding {
      */
     void onRefusal(Hello report) {
         boolean hasSameFounders = founders.config()
-                .equals(Optional.of(GroupSetup.asFormed(report.said().getGroup())));
+                .equals(Optional.of(GroupSetup.asFormed(report.header().getGroup())));
         if (report.isOfMember() && hasSameFounders) {
             record(report);
         } else {
@@ -127,9 +133,9 @@ final class Founding {
         answeredLately.clear();
         List<PeerId> silentFounders = silent.stream().filter(this::isFounder).toList();
         PeerId self = context.self();
-        if (!boundOtherwise().isEmpty()) {
+        if (!boundToOtherRecord().isEmpty()) {
             return Optional.of(
-                    "cannot form the group, because " + boundOtherwise() + " have begun to form it with other"
+                    "cannot form the group, because " + boundToOtherRecord() + " have begun to form it with other"
                             + " storages. If no founder is a member, stop all of them, delete their data and start them again");
         } else if (founders.setup().founders().isEmpty() || knowsFounderInGroup()) {
             return Optional.empty();
@@ -167,7 +173,7 @@ final class Founding {
         return answeredBy.getOrDefault(hello.from(), hello.storageId()) != hello.storageId();
     }
 
-    /** Forgets the greetings, which a member does not need. They would be a quarter of an idle replica's memory. */
+    /** Forgets the hellos, which a member does not need. They would be a quarter of an idle replica's memory. */
     void end() {
         questions.clear();
         numbers.clear();
@@ -175,8 +181,8 @@ final class Founding {
         answeredLately.clear();
     }
 
-    /** Returns the founders that are bound to another record than this replica. Then neither can be agreed. */
-    private List<PeerId> boundOtherwise() {
+    /** Returns the founders that are bound to another record than this replica. Then neither record can be agreed. */
+    private List<PeerId> boundToOtherRecord() {
         return answers.values().stream()
                 .filter(answer -> stored.record().isBound() && answer.record().isBound() && !isBoundLikeSelf(answer))
                 .map(Hello::from)
@@ -189,7 +195,10 @@ final class Founding {
         return Math.min(graceEnd, inquiry.wakeAt(nowNanos));
     }
 
-    /** Binds this storage if it is time. Returns the record of the group, once it is known. It may lack this storage. */
+    /**
+     * Binds this storage to a record, if a peer has sent one or this founder may propose one. Returns the record of the
+     * group once it is known. That record may lack this storage, or name another storage for this replica.
+     */
     Optional<FoundingRecord> proceed(Membership voters, long nowNanos) {
         Optional<FoundingRecord> agreed =
                 records().filter(FoundingRecord::isAgreed).findFirst();
@@ -199,7 +208,7 @@ final class Founding {
         } else if (!inquiry.allowsFounding(nowNanos) && !knowsFounderInGroup()) {
             return Optional.empty();
         } else if (answers.values().stream().anyMatch(answer -> answer.isOfOldBuild() || answer.isOfMember())) {
-            return isVouchedFor(voters) ? Optional.of(collected(voters)) : Optional.empty();
+            return isConfirmedByFounders(voters) ? Optional.of(collected(voters)) : Optional.empty();
         }
         if (!stored.record().isBound()) {
             records()
@@ -233,7 +242,10 @@ final class Founding {
         stored.bind(founders.config().orElseThrow(), record.at(RecordStage.BOUND));
     }
 
-    /** Returns the storages that have answered. What a storage has noted before comes first, because it may have data. */
+    /**
+     * Returns a record of the storages that have answered. An id that a founder has noted earlier takes precedence over
+     * the id in an answer, because the earlier storage may have data.
+     */
     private FoundingRecord collected(Membership voters) {
         FoundingRecord all = records().reduce(stored.record(), FoundingRecord::merge);
         for (Hello answer : answers.values()) {
@@ -284,16 +296,17 @@ final class Founding {
      * Decides for founders of 0.2 and 0.3, which agree on no record. Each founder must confirm that it knows no other
      * storage of this replica. For a storage of format 1, which has kept its promises, one member is sufficient.
      */
-    private boolean isVouchedFor(Membership voters) {
-        List<Hello> vouching = answers.values().stream().filter(this::vouches).toList();
-        List<PeerId> names = vouching.stream().map(Hello::from).toList();
+    private boolean isConfirmedByFounders(Membership voters) {
+        List<Hello> confirming =
+                answers.values().stream().filter(this::confirms).toList();
+        List<PeerId> names = confirming.stream().map(Hello::from).toList();
         return needed(voters.voters()).allMatch(names::contains)
-                || (stored.engine().isPresent() && vouching.stream().anyMatch(Hello::isOfMember));
+                || (stored.engine().isPresent() && confirming.stream().anyMatch(Hello::isOfMember));
     }
 
-    private boolean vouches(Hello answer) {
+    private boolean confirms(Hello answer) {
         if (answer.isOfOldBuild()) {
-            return !answer.said().getSuperseded();
+            return !answer.header().getSuperseded();
         }
         return !answer.isOfMember() || answer.record().idOf(context.self()) == stored.storageId();
     }

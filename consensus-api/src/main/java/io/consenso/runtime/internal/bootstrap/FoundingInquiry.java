@@ -30,8 +30,8 @@ final class FoundingInquiry {
     private final Set<PeerId> asked;
     private final Set<PeerId> outside = new TreeSet<>();
     private final Set<PeerId> members = new TreeSet<>();
-    private final Backoff afterwards = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
-    private final boolean trustsSilence;
+    private final Backoff backoff = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
+    private final boolean mayTimeOut;
     private int rounds;
     private long endsAtNanos = LoopTask.NEVER;
 
@@ -39,7 +39,7 @@ final class FoundingInquiry {
     FoundingInquiry(ReplicaContext context, GroupSetup<?> setup, StoredState stored) {
         boolean isEmpty =
                 !stored.isMember() && !stored.isRestored() && stored.engine().isEmpty();
-        trustsSilence = !context.replaceLostStorage();
+        mayTimeOut = !context.replaceLostStorage();
         asked = new TreeSet<>();
         if (isEmpty && setup.founders().isPresent()) {
             asked.addAll(context.node().addresses().knownPeers());
@@ -63,12 +63,12 @@ final class FoundingInquiry {
      * if it sleeps or has removed it. No timer runs for this, because an idle group acknowledges nothing.
      */
     Set<PeerId> takeDue(long nowNanos) {
-        return rounds == ROUNDS && afterwards.tryNow(nowNanos) ? toAsk() : Set.of();
+        return rounds == ROUNDS && backoff.tryNow(nowNanos) ? toAsk() : Set.of();
     }
 
     /** Counts a round of questions. */
     void onRound(long nowNanos) {
-        if (!asked.isEmpty() && rounds < ROUNDS && ++rounds == ROUNDS && trustsSilence) {
+        if (!asked.isEmpty() && rounds < ROUNDS && ++rounds == ROUNDS && mayTimeOut) {
             endsAtNanos = nowNanos + LAST_WAIT_NANOS;
         }
     }
@@ -95,6 +95,6 @@ final class FoundingInquiry {
 
     /** Returns when {@link #takeDue} has a result again. */
     long dueAt() {
-        return rounds == ROUNDS ? afterwards.dueAtNanos() : LoopTask.NEVER;
+        return rounds == ROUNDS ? backoff.dueAtNanos() : LoopTask.NEVER;
     }
 }

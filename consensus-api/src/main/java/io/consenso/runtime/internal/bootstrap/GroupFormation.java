@@ -46,7 +46,7 @@ public final class GroupFormation {
      *
      * @param setup the configuration that all members must share
      */
-    public GroupFormation(ReplicaContext context, GroupSetup<?> setup, ReplicaLog log, FrameSender frames) {
+    GroupFormation(ReplicaContext context, GroupSetup<?> setup, ReplicaLog log, FrameSender frames) {
         this.context = context;
         stored = log.stored();
         peers = stored.peers();
@@ -64,17 +64,17 @@ public final class GroupFormation {
     }
 
     /** Returns whether this replica has entered the group and may take part in the protocol. */
-    public boolean isMember() {
+    boolean isMember() {
         return stored.isMember();
     }
 
     /** Returns the members with which this replica forms the group, unless it is a member or waits to join. */
-    public Optional<Membership> founding() {
+    Optional<Membership> founding() {
         return isMember() ? Optional.empty() : founders.members();
     }
 
     /** Begins to form a group. Returns false if this storage is bound to one already. */
-    public boolean found(Membership members) {
+    boolean found(Membership members) {
         if (isMember() || founders.config().isPresent()) {
             return false;
         }
@@ -86,7 +86,7 @@ public final class GroupFormation {
     }
 
     /** Takes the next step of the founding. Call it before a poll, which writes the step. */
-    public void proceed() {
+    void proceed() {
         if (founding().isEmpty()) {
             return;
         }
@@ -126,7 +126,7 @@ public final class GroupFormation {
     }
 
     /** Sets the members according to the log, and reports their addresses to the node. */
-    public void onMembers(Membership members) {
+    void onMembers(Membership members) {
         stored.onMembers(members);
         if (peers.isListed()) {
             setup.kind().requireListedIn(members, context.self());
@@ -137,22 +137,22 @@ public final class GroupFormation {
         joinHandshake.restartHellos();
     }
 
-    /** Handles an introduction or the reply to one. Returns whether the sender belongs to this group, or wants to. */
-    public boolean onHello(Hello hello, boolean hasLeader) {
+    /** Handles a hello or the reply to one. Returns whether the sender belongs to this group, or wants to. */
+    boolean onHello(Hello hello, boolean hasLeader) {
         enterGroupOf(hello);
         if (!handshakes.isSameGroup(hello)) {
             if (!hello.isAnswer()) {
                 handshakes.refuse(hello, hasLeader);
             }
             if (hello.isInvitation() && guard.mayBeSecond()) {
-                // The refusal of this introduction tells the voters of the other group.
+                // The refusal of this hello tells the voters of the other group.
                 joinHandshake.heardUnknown(hello.from(), hello.storageId());
             }
             return false;
         } else if (hello.kind() == Envelope.Kind.STORAGE_REPLACED) {
             return true;
         }
-        addresses.onHello(hello.from(), hello.said().getAddressesMap());
+        addresses.onHello(hello.from(), hello.header().getAddressesMap());
         if (isMember()) {
             onHelloAsMember(hello);
         } else if (hello.isAnswer()) {
@@ -173,8 +173,8 @@ public final class GroupFormation {
     private void onHelloAsMember(Hello hello) {
         PeerId from = hello.from();
         joinHandshake.onHello(hello);
-        if (hello.isInvitation() && hello.said().hasPlace() && !peers.isListed()) {
-            stored.setPlace(Places.after(stored.place(), hello.said().getPlace()));
+        if (hello.isInvitation() && hello.header().hasPlace() && !peers.isListed()) {
+            stored.setPlace(Places.after(stored.place(), hello.header().getPlace()));
             joinHandshake.restartHellos();
         }
         if (idUpgrade.onHello(hello)) {
@@ -185,19 +185,23 @@ public final class GroupFormation {
         if (isOther) {
             mismatches.report(from, hello.storageId());
         }
-        // Without an agreed record, only newer members tell a later storage from one of another group.
+        // An unexpected storage may be a replacement, or belong to another group. Without agreed records, only a newer
+        // membership shows that it is a replacement.
         boolean isOfThisGroup = !isOther
                 || (hello.record().isAgreed() && stored.record().isAgreed())
-                || hello.said().getMembershipIndex() > peers.membershipIndex();
+                || hello.header().getMembershipIndex() > peers.membershipIndex();
         if (hello.isOfMember() && isOfThisGroup) {
             peers.meet(from, hello.storageId());
         }
         if (hello.isOfMember() && !setup.kind().hasState() && peers.counts(from, hello.storageId())) {
-            context.identity().learn(hello.said().getGroupId());
+            context.identity().learn(hello.header().getGroupId());
         }
     }
 
-    /** A founder of an old build takes each answer as a promise that no other storage of it is known. */
+    /**
+     * Answers a hello. A founder with an old build takes each answer as a promise that no other storage is known under
+     * its name, so it gets an answer only if that is true.
+     */
     private void answer(Hello question) {
         PeerId from = question.from();
         boolean knowsNoOther = isMember()
@@ -208,21 +212,24 @@ public final class GroupFormation {
         }
     }
 
-    /** Enters the group of a member that invites this storage, or that tells an agreed record with it. */
+    /**
+     * Enters the group of a member that invites this storage, or that answers with an agreed record that names this
+     * storage.
+     */
     private void enterGroupOf(Hello hello) {
         FoundingRecord record = hello.record();
         boolean isWanted = hello.isInvitation() || (hello.isAnswer() && record.isAgreed() && namesSelf(record));
         if (isMember() || stored.isRestored() || !isWanted || handshakes.hasOtherFounders(hello)) {
             return;
         }
-        GroupConfig group = hello.said().getGroup();
+        GroupConfig group = hello.header().getGroup();
         if (!setup.fits(group)) {
             throw new IllegalStateException("a member has introduced itself with a group of "
                     + GroupSetup.describe(group) + ", but this replica was started with "
                     + setup.engine().name() + " and other voters or settings; all members must have the same");
         }
-        context.identity().learn(hello.said().getGroupId());
-        // What one member has noted is no reason to count oneself.
+        context.identity().learn(hello.header().getGroupId());
+        // This storage counts itself only if the record is agreed, and not because a single member has noted it.
         enter(group, record.only(name -> record.isAgreed() || !name.equals(context.self())));
         founding.questions().forEach(this::answer);
         founding.end();
@@ -232,7 +239,7 @@ public final class GroupFormation {
      * Handles a report that the peer was started with other voters or settings. Throws if the configuration of this
      * replica must be wrong, or if it belongs to a second group.
      */
-    public void onConfigMismatch(Hello report) {
+    void onConfigMismatch(Hello report) {
         guard.requireFirst(report);
         PeerId from = report.from();
         if (!isMember() && setup.founders().isPresent() && !founding.isFounder(from)) {
@@ -255,9 +262,9 @@ public final class GroupFormation {
 
     /** A process that is not a founder may run an unrelated group of the same name. Or it may be left over from one. */
     private void onRefusalOfOther(Hello report) {
-        if (report.said().getHasLeader()
+        if (report.header().getHasLeader()
                 && report.lists(context.self())
-                && !setup.fits(report.said().getGroup())) {
+                && !setup.fits(report.header().getGroup())) {
             throw new IllegalStateException(handshakes.mismatch(report) + ". " + context.self()
                     + " is a member of that group; with an empty storage, start it with join");
         }

@@ -24,7 +24,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Writes the introductions of this replica and the replies to those of its peers, and compares the groups that they name.
+ * Writes the hellos of this replica and the replies to those of its peers, and compares the groups that they name.
  * Loop lane only.
  */
 public final class Handshakes {
@@ -55,7 +55,7 @@ public final class Handshakes {
         this.addresses = addresses;
     }
 
-    /** Introduces this replica. If it is a member, a number invites the peer. */
+    /** Sends a hello. If this replica is a member, a number other than 0 makes the hello an invitation. */
     void hello(PeerId peer, long storageId, long number, Optional<Place> invitedTo) {
         Introduction.Builder hello = introduction().setInvitation(number);
         invitedTo.ifPresent(hello::setPlace);
@@ -76,9 +76,11 @@ public final class Handshakes {
     }
 
     /**
-     * Tells a peer with outdated members after the next write that this storage replaces the lost one. An old build
-     * accepts no entries from it otherwise. It then counts this storage for the lost one. That is safe, because this one
-     * has stored the removal of the lost one, and so votes for no replica that lacks it.
+     * Tells a peer with outdated members, after the next write, that this storage replaces the lost storage. Otherwise
+     * a peer with an old build accepts no entries from this storage.
+     *
+     * <p>The peer then counts this storage in place of the lost storage. That is safe: this storage contains the entry
+     * that removed the lost storage, and so votes for no replica that lacks this entry.
      */
     void tellReplaced(PeerId peer, long storageId, long lostId) {
         replies.add(new Reply(peer, storageId, Envelope.Kind.STORAGE_REPLACED, 0, lostId));
@@ -99,13 +101,16 @@ public final class Handshakes {
         frames.sendTo(hello.storageId(), hello.from(), Envelope.Kind.CONFIG_MISMATCH, frame(report));
     }
 
-    /** Returns whether this storage wants the leader to replace the lost one. An addition may yet be undone. */
+    /**
+     * Returns whether this storage wants the leader to replace the lost one. It keeps asking while it has a stored
+     * place, because the entry that adds it may still be overwritten.
+     */
     boolean asksForReplacement() {
         return context.replaceLostStorage()
                 && (!stored.peers().isListed() || stored.place().isPresent());
     }
 
-    /** Reports a peer that does not fit. Each causes one warning. */
+    /** Reports a peer of another group as a health problem. Logs one warning per peer. */
     void ignore(PeerId peer, String reason) {
         context.problems().report(HealthProblems.Kind.OTHER_GROUP, peer, reason);
         if (mismatched.add(peer)) {
@@ -136,7 +141,7 @@ public final class Handshakes {
     }
 
     /** Returns the frames to send after the next write, which stores all that they say. */
-    public List<FrameSender.Prepared<?>> takeReplies() {
+    List<FrameSender.Prepared<?>> takeReplies() {
         if (replies.isEmpty()) {
             return List.of();
         }
@@ -152,14 +157,14 @@ public final class Handshakes {
 
     /** Returns whether the peer belongs to the same group, or wants to join it. */
     boolean isSameGroup(Hello hello) {
-        Introduction said = hello.said();
-        boolean isSame = said.hasGroup() ? group().equals(Optional.of(said.getGroup())) : stored.isMember();
+        Introduction header = hello.header();
+        boolean isSame = header.hasGroup() ? group().equals(Optional.of(header.getGroup())) : stored.isMember();
         long own = context.identity().groupId();
-        isSame &= own == 0 || said.getGroupId() == 0 || said.getGroupId() == own;
+        isSame &= own == 0 || header.getGroupId() == 0 || header.getGroupId() == own;
         isSame &= !hasOtherFounders(hello);
         if (isSame) {
             context.problems().clear(HealthProblems.Kind.OTHER_GROUP, hello.from());
-        } else if (group().isPresent() && said.hasGroup() && !isInquiry(hello)) {
+        } else if (group().isPresent() && header.hasGroup() && !isInquiry(hello)) {
             ignore(hello.from(), mismatch(hello));
         }
         return isSame;
@@ -169,14 +174,14 @@ public final class Handshakes {
     private boolean isInquiry(Hello hello) {
         return hello.kind() == Envelope.Kind.HELLO
                 && !hello.isInvitation()
-                && !hello.said()
+                && !hello.header()
                         .getGroup()
                         .getVotersList()
                         .contains(context.self().value())
                 && !stored.peers().isMember(hello.from());
     }
 
-    /** Returns whether the data of this replica is of a group that other storages have founded than the peer's. */
+    /** Returns whether the founding records show that this replica and the peer have data of different groups. */
     boolean hasOtherFounders(Hello hello) {
         return (stored.isMember() ? hello.isOfMember() : stored.engine().isPresent())
                 && (stored.record().isBound() || hello.record().isBound())
@@ -184,7 +189,7 @@ public final class Handshakes {
     }
 
     String mismatch(Hello hello) {
-        GroupConfig other = hello.said().getGroup();
+        GroupConfig other = hello.header().getGroup();
         if (group().map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(other)))) {
             return "ignores " + hello.from() + ", which belongs to another group with the same name: "
                     + GroupSetup.describe(other) + ". To add the replica that is wrong, start it "

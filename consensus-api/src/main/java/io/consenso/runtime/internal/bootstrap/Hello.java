@@ -13,32 +13,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * An introduction that this replica has received, with its sender.
+ * A received frame of the handshake, with its sender: a hello, an answer or a refusal.
  *
- * @param record that of the sender; empty if it is an {@linkplain #isOfOldBuild old build}
- * @param forwardedFor the voter whose wish for a replacement the sender passes on
+ * @param record the founding record of the sender; empty if the sender runs an {@linkplain #isOfOldBuild old build}
+ * @param forwardedFor the voter whose request for a replacement the sender passes on
  */
 public record Hello(
         PeerId from,
         long storageId,
         Envelope.Kind kind,
-        Introduction said,
+        Introduction header,
         FoundingRecord record,
         Set<PeerId> formWithout,
         Optional<PeerId> forwardedFor) {
     public static Hello parse(PeerId from, Envelope envelope) throws MalformedFrameException {
-        Introduction said =
+        Introduction header =
                 Headers.parse(envelope.content(), Introduction.parser()).header();
         try {
             return new Hello(
                     from,
                     envelope.storageId(),
                     envelope.kind(),
-                    said,
+                    header,
                     FoundingRecord.of(
-                            said.getRecord().getStoragesList(), said.getRecord().getStage()),
-                    said.getFormWithoutList().stream().map(PeerId::of).collect(Collectors.toSet()),
-                    Optional.of(said.getWishOf())
+                            header.getRecord().getStoragesList(),
+                            header.getRecord().getStage()),
+                    header.getFormWithoutList().stream().map(PeerId::of).collect(Collectors.toSet()),
+                    Optional.of(header.getWishOf())
                             .filter(name -> !name.isEmpty())
                             .map(PeerId::of));
         } catch (IllegalArgumentException e) {
@@ -46,17 +47,17 @@ public record Hello(
         }
     }
 
-    /** Returns whether the sender has entered a group. That does not mean that it counts there. */
+    /** Returns whether the sender has entered a group. That does not mean that its storage counts for quorums there. */
     public boolean isOfMember() {
-        return said.getMember();
+        return header.getMember();
     }
 
-    /** Returns whether the sender runs 0.2 or 0.3, which tell no record. */
+    /** Returns whether the sender runs 0.2 or 0.3, which send no founding record. */
     boolean isOfOldBuild() {
-        return !said.hasRecord();
+        return !header.hasRecord();
     }
 
-    /** Returns whether this is a reply. Only a reply is sure to be durable at its sender. */
+    /** Returns whether this is a reply. Only a reply is sent after its sender has stored all that it says. */
     public boolean isAnswer() {
         return kind == Envelope.Kind.HELLO_CONFIRMED;
     }
@@ -67,17 +68,17 @@ public record Hello(
 
     /** Returns whether this report of another group names the peer as one of its present members. */
     boolean lists(PeerId peer) {
-        return said.getVotersList().contains(peer.value())
-                || said.getNonVotersList().contains(peer.value());
+        return header.getVotersList().contains(peer.value())
+                || header.getNonVotersList().contains(peer.value());
     }
 
-    /** Returns the number that the asker has chosen. */
+    /** Returns the random number that matches an answer with its hello. */
     public long number() {
-        return said.getInvitation();
+        return header.getInvitation();
     }
 
-    /** Returns whether the sender was started with {@code replaceLostStorage}, and does not count. */
+    /** Returns whether the sender was started with {@code replaceLostStorage}, and its storage does not count yet. */
     public boolean asksForReplacement() {
-        return said.getReplaces() || (kind == Envelope.Kind.STORAGE_REPLACED && !isOfMember());
+        return header.getReplaces() || (kind == Envelope.Kind.STORAGE_REPLACED && !isOfMember());
     }
 }

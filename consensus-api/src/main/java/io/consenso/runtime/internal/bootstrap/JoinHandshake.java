@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 
 /**
- * Decides when this replica introduces itself, and repeats that until the peers have answered: the other founders, the
+ * Decides when this replica sends hellos, and repeats them until the peers have answered: the other founders, the
  * processes that will become members, and the members from which it needs something. Loop lane only.
  */
 public final class JoinHandshake {
@@ -41,10 +41,13 @@ public final class JoinHandshake {
     /** The processes that will become members. */
     private final Map<PeerId, Invitation> invited = new TreeMap<>();
 
-    /** The pauses between the introductions to a peer whose frames this replica does not accept. */
+    /** The pauses between the hellos to a peer whose frames this replica does not accept. */
     private final Map<PeerId, Backoff> unknownPeers = new HashMap<>();
 
-    /** The members that have greeted this replica while it waits for its place. The founders may all have left. */
+    /**
+     * The members that have sent a hello while this replica waits for the replacement of its storage. It asks them too,
+     * because all founders may have left the group.
+     */
     private final Set<PeerId> helloSenders = new TreeSet<>();
 
     private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
@@ -52,7 +55,7 @@ public final class JoinHandshake {
     private volatile boolean isComplete;
     private long helloAtNanos = LoopTask.NEVER;
 
-    /** @param number tells the answer from a late one of the former storage of the process */
+    /** @param number distinguishes the answer from a late answer of the peer's former storage */
     private record Invitation(long number, Optional<Place> place, OptionalLong answer) {}
 
     JoinHandshake(
@@ -119,7 +122,10 @@ public final class JoinHandshake {
         invited.keySet().removeAll(peers);
     }
 
-    /** Asks the sender of a frame. It may lead the group although this replica has missed the entry that added it. */
+    /**
+     * Sends a hello to the unknown sender of a frame. The sender may lead the group although this replica has missed
+     * the entry that added it.
+     */
     void heardUnknown(PeerId peer, long storageId) {
         Backoff pauses =
                 unknownPeers.computeIfAbsent(peer, unused -> new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2)));
@@ -129,11 +135,11 @@ public final class JoinHandshake {
     }
 
     /** Returns whether the reply of a peer may be missing. Any thread. */
-    public boolean awaitsReplies() {
+    boolean awaitsReplies() {
         return !isComplete;
     }
 
-    /** Returns when the next introductions are due. */
+    /** Returns when the next hellos are due. */
     long wakeAt() {
         return helloAtNanos;
     }
@@ -143,8 +149,8 @@ public final class JoinHandshake {
         return founding.inquiry().dueAt();
     }
 
-    /** Repeats the introduction if the peer's reply is missing, because frames are lost while there is no connection. */
-    public void onConnect(PeerId peer) {
+    /** Repeats the hello if the peer's reply is missing, because frames are lost while there is no connection. */
+    void onConnect(PeerId peer) {
         if (missing().contains(peer)) {
             sendHello(peer, Envelope.ANY_STORAGE);
         }
@@ -156,8 +162,8 @@ public final class JoinHandshake {
         unknownPeers.clear();
     }
 
-    /** Sends an introduction to each peer whose reply is missing, if it is time. */
-    public void sendHellos(long nowNanos) {
+    /** Sends a hello to each peer whose reply is missing, if it is time. */
+    void sendHellos(long nowNanos) {
         helloAtNanos = sendDue(nowNanos);
         if (stored.isMember()) {
             for (PeerId peer : founding.inquiry().takeDue(nowNanos)) {
@@ -168,7 +174,7 @@ public final class JoinHandshake {
         }
     }
 
-    /** Returns when the next introductions are due. */
+    /** Returns when the next hellos are due. */
     private long sendDue(long nowNanos) {
         addresses.start();
         if (isComplete) {
@@ -176,7 +182,7 @@ public final class JoinHandshake {
         }
         List<PeerId> missing = missing();
         if (missing.isEmpty()) {
-            // Later calls, one per run of the loop, can return early until the members change.
+            // A member needs no further hellos until restartHellos() is called.
             isComplete = stored.isMember();
             return Long.MAX_VALUE;
         }

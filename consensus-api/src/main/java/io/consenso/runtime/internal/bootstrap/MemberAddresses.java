@@ -26,7 +26,7 @@ final class MemberAddresses {
     private final Set<PeerId> heard = new HashSet<>();
 
     private Optional<Membership> members = Optional.empty();
-    private List<PeerId> withoutStored = List.of();
+    private List<PeerId> withoutLoggedAddress = List.of();
     private List<PeerId> unknown = List.of();
     private boolean isStarted;
 
@@ -37,7 +37,7 @@ final class MemberAddresses {
 
     void onMembers(Membership now) {
         members = Optional.of(now);
-        withoutStored = now.members().keySet().stream()
+        withoutLoggedAddress = now.members().keySet().stream()
                 .filter(peer -> now.member(peer).address().isEmpty())
                 .toList();
         heard.clear();
@@ -59,7 +59,8 @@ final class MemberAddresses {
 
     private void report(Membership now) {
         book.onMembers(context.group(), now);
-        unknown = withoutStored.stream().filter(peer -> !book.knows(peer)).toList();
+        unknown =
+                withoutLoggedAddress.stream().filter(peer -> !book.knows(peer)).toList();
     }
 
     /** Returns whether the node lacks the address of a member, and this peer has not sent its addresses yet. */
@@ -67,19 +68,19 @@ final class MemberAddresses {
         return !unknown.isEmpty() && !heard.contains(peer) && !unknown.stream().allMatch(book::knows);
     }
 
-    /** Returns the addresses for an introduction, by peer id. */
+    /** Returns the addresses for a hello, by peer id. */
     Map<String, String> toSend() {
         Map<String, String> addresses = new TreeMap<>();
-        for (PeerId peer : withoutStored) {
+        for (PeerId peer : withoutLoggedAddress) {
             context.transport().addressOf(peer).ifPresent(address -> addresses.put(peer.value(), address));
         }
         return addresses;
     }
 
-    /** Handles the addresses in an introduction of a peer of the same group. */
+    /** Handles the addresses in a hello of a peer of the same group. */
     void onHello(PeerId from, Map<String, String> addresses) {
         heard.add(from);
-        for (PeerId peer : withoutStored) {
+        for (PeerId peer : withoutLoggedAddress) {
             String address = addresses.getOrDefault(peer.value(), "");
             if (!address.isEmpty()) {
                 book.hear(from, peer, address);

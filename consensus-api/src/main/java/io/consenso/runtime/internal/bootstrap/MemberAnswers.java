@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Collects which members answer a {@link SurvivingReplica}. Thread-safe. */
+/** Collects which members answer a {@code SurvivingReplica}. Thread-safe. */
 public final class MemberAnswers implements Transport.Receiver {
     private final Set<PeerId> running = new TreeSet<>();
     private final Set<PeerId> heard = new TreeSet<>();

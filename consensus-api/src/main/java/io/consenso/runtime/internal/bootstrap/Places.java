@@ -8,8 +8,9 @@ import io.consenso.runtime.proto.Place;
 import java.util.Optional;
 
 /**
- * The {@link Place} that a voter gets back when its lost storage is replaced. The invitation before the removal tells it,
- * and the one before the addition tells the new number of the member.
+ * Computes the {@link Place} that a voter gets back when its lost storage is replaced: its address, whether it is a
+ * witness, and its member number. The leader removes the voter and adds it again, and invites it before each step. The
+ * first invitation contains the address and the kind of the voter, and the second its new number.
  */
 public final class Places {
     private Places() {}
@@ -39,7 +40,10 @@ public final class Places {
                         place.toBuilder().setNumber(offered.getNumber()).build());
     }
 
-    /** Returns whether the voter was added and then removed. If its addition was undone, the number is free or another's. */
+    /**
+     * Returns whether the voter was added again and later removed. Its number was then assigned, but no member has it.
+     * If the addition was only undone, the number is still unassigned or belongs to another member.
+     */
     public static boolean isGivenUp(Place place, Membership members) {
         int number = place.getNumber();
         return number != 0

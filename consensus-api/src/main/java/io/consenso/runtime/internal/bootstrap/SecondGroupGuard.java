@@ -89,27 +89,27 @@ final class SecondGroupGuard {
     }
 
     private boolean hasSameFounders(Hello report) {
-        return GroupSetup.asFormed(report.said().getGroup()).equals(group());
+        return GroupSetup.asFormed(report.header().getGroup()).equals(group());
     }
 
     private boolean hasOutgrownFounders(Hello report) {
-        List<String> voters = report.said().getVotersList();
+        List<String> voters = report.header().getVotersList();
         return !voters.isEmpty()
                 && !isMajority(founders().stream().map(PeerId::value).toList(), voters);
     }
 
     /**
-     * A member without a leader may only be left over from a group that the operator has given up. It counts if a single
-     * lost disk explains the second group, because that is an ordinary accident.
+     * A member without a leader may only be left over from a group that the operator has given up. Its report still
+     * counts if a single lost disk explains the second group, because that is an ordinary accident.
      */
     private boolean isReal(Hello report) {
-        return report.said().getHasLeader()
+        return report.header().getHasLeader()
                 || (hasSameFounders(report) && setup.foundersIfEmpty().size() == 1);
     }
 
     /** A later history of the same group has the same id. */
     private boolean hasOtherOrigin(Hello report) {
-        return report.said().getGroupId() != context.identity().groupId()
+        return report.header().getGroupId() != context.identity().groupId()
                 || stored.record().contradicts(report.record());
     }
 

@@ -37,7 +37,7 @@ public final class StorageIdUpgrade {
     /** The peers that have answered since the record of this replica last changed. */
     private final Set<PeerId> told = new HashSet<>();
 
-    /** The members that lack a note of this replica, or it of them. */
+    /** The members that have noted no storage id of this replica, or whose storage id this replica has not noted. */
     private final Set<PeerId> unmet = new TreeSet<>();
 
     private final List<PeerId> dropped = new ArrayList<>();
@@ -58,7 +58,7 @@ public final class StorageIdUpgrade {
         return isOpen() && peers.counted(peer) != FoundingRecord.NONE && !told.contains(peer);
     }
 
-    /** Handles an introduction of this group. Returns whether the record of this replica or the advice has changed. */
+    /** Handles a hello of this group. Returns whether the record of this replica or the advice has changed. */
     boolean onHello(Hello hello) {
         if (!isOpen() || peers.isOther(hello.from(), hello.storageId())) {
             return false;
@@ -70,7 +70,7 @@ public final class StorageIdUpgrade {
         if (isNewlyUnmet) {
             LOG.warn("{}: {}", context.name(), unmetAdvice());
         }
-        if (hello.isOfOldBuild() || !hello.isOfMember() || hello.said().getMembershipIndex() > 0) {
+        if (hello.isOfOldBuild() || !hello.isOfMember() || hello.header().getMembershipIndex() > 0) {
             reports.remove(hello.from());
             return isNewlyUnmet;
         }
@@ -81,7 +81,7 @@ public final class StorageIdUpgrade {
     private boolean isUnmet(Hello hello) {
         Set<PeerId> noted = hello.record().names();
         return hello.isOfMember()
-                && hello.said().getMembershipIndex() == 0
+                && hello.header().getMembershipIndex() == 0
                 && peers.isListed()
                 && peers.isMember(hello.from())
                 && (!stored.record().names().contains(hello.from())
@@ -121,7 +121,7 @@ public final class StorageIdUpgrade {
     }
 
     /** Returns the peers whose storage has stopped counting since the last call. The engine must forget their answers. */
-    public List<PeerId> takeDropped() {
+    List<PeerId> takeDropped() {
         List<PeerId> taken = List.copyOf(dropped);
         dropped.clear();
         return taken;

@@ -19,7 +19,10 @@ import io.consenso.spi.Frame;
 import java.util.Optional;
 import org.slf4j.Logger;
 
-/** Tells a storage that another one counts under its name, and turns such a report into advice. Loop lane only. */
+/**
+ * Tells a peer that the group counts another storage under its name, and turns such a report into advice. Loop lane
+ * only.
+ */
 public final class StorageMismatches {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.StorageMismatches");
 
@@ -59,7 +62,7 @@ public final class StorageMismatches {
     }
 
     /** Handles a report that the peer counts another storage of this replica. */
-    public void onReport(PeerId from, long storageId, StorageMismatch mismatch) {
+    void onReport(PeerId from, long storageId, StorageMismatch mismatch) {
         if (mismatch.getSeenStorageId() != stored.storageId()
                 || (!peers.isListed() && idUpgrade.advice().isPresent())) {
             return;

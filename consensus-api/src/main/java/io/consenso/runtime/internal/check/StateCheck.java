@@ -85,7 +85,11 @@ public final class StateCheck implements StatePart {
         });
     }
 
-    /** Sets what else asks the state machine for snapshots, and what runs when a check has released its own. */
+    /**
+     * Coordinates checks with the writer of snapshots, because a state machine need not support two snapshots at once.
+     *
+     * @param afterRelease runs when a check has released its snapshot
+     */
     public void takeTurnsWith(BooleanSupplier isOtherCapturing, Runnable afterRelease) {
         otherCapture = isOtherCapturing;
         released = afterRelease;
@@ -111,12 +115,12 @@ public final class StateCheck implements StatePart {
     }
 
     /** Returns the index of the next check that this replica applies. Any thread. */
-    public synchronized CompletableFuture<Long> next() {
+    synchronized CompletableFuture<Long> next() {
         return next.copy();
     }
 
     /** Returns the outcome of the check at this entry. Any thread. */
-    public synchronized CheckReply outcome(long index) {
+    synchronized CheckReply outcome(long index) {
         CheckReply.Builder reply = CheckReply.newBuilder().setIndex(index);
         if (last.getIndex() == index) {
             return last;
@@ -142,7 +146,10 @@ public final class StateCheck implements StatePart {
                 .orElse(0);
     }
 
-    /** Begins a check of the current state, which is at this index. Skips an old one, unless it is to be repeated. */
+    /**
+     * Begins a check of the current state, which is at this index. Skips a replayed check, unless {@link
+     * #repeatDisputed} has selected it.
+     */
     private void begin(long index, boolean isReplayed, boolean isCapturing) {
         if (isReplayed && index != repeated) {
             return;

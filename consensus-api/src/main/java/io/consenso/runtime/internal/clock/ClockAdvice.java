@@ -19,11 +19,11 @@ public final class ClockAdvice {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.time.ClockAdvice");
 
     /** Above the error that the tolerance of {@link GroupClock} allows. */
-    private static final Duration FAR = Duration.ofSeconds(5);
+    private static final Duration SKEW_MAX = Duration.ofSeconds(5);
 
     private final ReplicaContext context;
     private final GroupClock clock;
-    private final Map<PeerId, Duration> leads = new ConcurrentSkipListMap<>();
+    private final Map<PeerId, Duration> skews = new ConcurrentSkipListMap<>();
     private volatile boolean isLeader;
     private int logged;
 
@@ -33,26 +33,26 @@ public final class ClockAdvice {
     }
 
     /** Records how far the clock of another voter is ahead of the group. */
-    void measured(PeerId peer, Duration lead) {
-        if (isFar(lead)) {
-            leads.put(peer, lead);
+    void measured(PeerId peer, Duration skew) {
+        if (isExcessive(skew)) {
+            skews.put(peer, skew);
         } else {
-            leads.remove(peer);
+            skews.remove(peer);
         }
     }
 
     void forgetAllBut(Set<PeerId> peers) {
-        leads.keySet().retainAll(peers);
+        skews.keySet().retainAll(peers);
     }
 
-    /** Only a leader names other voters, because only it keeps comparing. */
+    /** Sets the role. Only the advice of a leader names other voters, because only a leader keeps comparing clocks. */
     void setLeader(boolean isNow) {
         isLeader = isNow;
-        logNews();
+        logNewFindings();
     }
 
     /** Logs the text if it has more findings than before. */
-    void logNews() {
+    void logNewFindings() {
         int count = findings().size();
         if (count > logged) {
             text().ifPresent(text -> LOG.warn("{}: {}", context.name(), text));
@@ -70,31 +70,31 @@ public final class ClockAdvice {
 
     private List<String> findings() {
         List<String> findings = new ArrayList<>();
-        Duration own = clock.ownLead();
-        if (isFar(own)) {
+        Duration own = clock.ownSkew();
+        if (isExcessive(own)) {
             findings.add("the clock of " + context.self() + " is " + relative(own) + " the group");
         }
         if (isLeader) {
-            leads.forEach((peer, lead) -> findings.add(
-                    "the clock of " + peer + " was " + relative(lead) + " the group at the last comparison"));
+            skews.forEach((peer, skew) -> findings.add(
+                    "the clock of " + peer + " was " + relative(skew) + " the group at the last comparison"));
         }
-        Duration log = clock.logLead();
-        if (log.compareTo(FAR) > 0) {
+        Duration log = clock.logSkew();
+        if (log.compareTo(SKEW_MAX) > 0) {
             findings.add("the log time is " + relative(log) + " the time on " + context.self()
                     + ", and stands still until most voters have reached it");
         }
         return findings;
     }
 
-    private static boolean isFar(Duration lead) {
-        return lead.abs().compareTo(FAR) > 0;
+    private static boolean isExcessive(Duration skew) {
+        return skew.abs().compareTo(SKEW_MAX) > 0;
     }
 
-    private static String relative(Duration lead) {
-        long seconds = lead.abs().plusMillis(500).toSeconds();
+    private static String relative(Duration skew) {
+        long seconds = skew.abs().plusMillis(500).toSeconds();
         String amount = seconds < 7_200
                 ? seconds + " s"
                 : seconds < 172_800 ? (seconds + 1_800) / 3_600 + " hours" : (seconds + 43_200) / 86_400 + " days";
-        return amount + (lead.isNegative() ? " behind" : " ahead of");
+        return amount + (skew.isNegative() ? " behind" : " ahead of");
     }
 }

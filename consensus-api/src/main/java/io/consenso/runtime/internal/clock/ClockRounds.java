@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the voters for their wall clocks, and lets the {@link GroupClock} decide. Loop lane only.
  *
- * <p>A leader proposes nothing without a valid decision. A decision ends with a jump of the own clock, with age, and when
- * the replica seeks to lead again. A candidate already asks, so that an election takes no longer. A follower asks if a timer
- * seems overdue, because its clock may be the reason. Further rounds run beside the commands. A sleeping leader asks only
- * when it has something to log, and the frames wake nobody.
+ * <p>A leader proposes nothing without a valid decision. A decision expires when the replica's own clock jumps, after
+ * ten minutes, and when the replica becomes a candidate again. A candidate already asks, so that an election takes no
+ * longer. A follower asks if a timer seems overdue, because its clock may be the reason. Further rounds run beside the
+ * commands. A sleeping leader asks only when it has something to log, and the frames wake nobody.
  *
  * <p>A round needs a write quorum, without which the leader could commit nothing either. A voter with an older build
  * counts for that quorum, but has no reading.
@@ -42,7 +42,10 @@ public final class ClockRounds extends LoopTask {
     /** The pause if no majority has confirmed the own clock. */
     private static final long SHORT_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** A drift moves both clocks of a host, so only a round finds it. In this time, 500 ppm make 0.3 s. */
+    /**
+     * How long a decision is valid. A drift moves the wall clock and the monotonic clock of a host alike, so only a
+     * round finds it. In this time, 500 ppm make 0.3 s.
+     */
     private static final long VALID_NANOS = Duration.ofMinutes(10).toNanos();
 
     private static final long ANSWER_NANOS_MIN = Duration.ofSeconds(10).toNanos();
@@ -63,7 +66,7 @@ public final class ClockRounds extends LoopTask {
     /** An answer to an older question does not count. */
     private final long answerNanosMax;
 
-    private final Map<PeerId, Boolean> answersByVersion = new HashMap<>();
+    private final Map<PeerId, Boolean> supportsReadings = new HashMap<>();
     private final Map<PeerId, Answer> answers = new HashMap<>();
     private boolean isOpen;
     private long openedAtNanos = NEVER;
@@ -71,9 +74,9 @@ public final class ClockRounds extends LoopTask {
     private long decideAtNanos = NEVER;
     private long nextRoundAtNanos = NEVER;
     private long validUntilNanos = Long.MIN_VALUE;
-    private boolean leads;
-    private boolean leadsOrSeeks;
-    private boolean rests;
+    private boolean isLeader;
+    private boolean isLeaderOrCandidate;
+    private boolean isAsleep;
     private long checkedMillis = Long.MIN_VALUE;
 
     /** Something that waits for a time of the group. */
@@ -123,20 +126,20 @@ public final class ClockRounds extends LoopTask {
     @Override
     protected void beforeProposals(long nowNanos) {
         Progress progress = loop.progress();
-        if (leads != (progress.role() == Role.LEADER)) {
-            leads = !leads;
-            advice.setLeader(leads);
+        if (isLeader != (progress.role() == Role.LEADER)) {
+            isLeader = !isLeader;
+            advice.setLeader(isLeader);
         }
-        boolean ledOrSought = leadsOrSeeks;
-        leadsOrSeeks = leads || progress.role() == Role.CANDIDATE;
-        if (leadsOrSeeks && !ledOrSought) {
+        boolean wasLeaderOrCandidate = isLeaderOrCandidate;
+        isLeaderOrCandidate = isLeader || progress.role() == Role.CANDIDATE;
+        if (isLeaderOrCandidate && !wasLeaderOrCandidate) {
             // Both clocks of a suspended machine may have stood still.
             validUntilNanos = Long.MIN_VALUE;
             isOpen = false;
         }
         boolean isAlarmDue = alarm != null && alarm.isDue();
-        rests = !loop.clock().isRunning() && !loop.batcher().hasWaiting() && !isAlarmDue;
-        boolean needsTime = leadsOrSeeks || (alarm != null && alarm.isOverdue());
+        isAsleep = !loop.clock().isRunning() && !loop.batcher().hasWaiting() && !isAlarmDue;
+        boolean needsTime = isLeaderOrCandidate || (alarm != null && alarm.isOverdue());
         if (needsTime) {
             readClock(nowNanos);
         }
@@ -144,10 +147,10 @@ public final class ClockRounds extends LoopTask {
             answers.values().removeIf(answer -> nowNanos - answer.askedAtNanos() > answerNanosMax);
             decideIfPossible(progress, nowNanos);
         }
-        if (isOpen && needsTime && nowNanos >= askAtNanos && !rests) {
+        if (isOpen && needsTime && nowNanos >= askAtNanos && !isAsleep) {
             ask(progress.membership(), nowNanos);
         }
-        unchecked.set(leads && !isChecked());
+        unchecked.set(isLeader && !isChecked());
     }
 
     private void readClock(long nowNanos) {
@@ -157,7 +160,7 @@ public final class ClockRounds extends LoopTask {
             // Answers from before a jump of the own clock may lack a jump of the others.
             isOpen = false;
         }
-        if (!isOpen && !rests && (!isChecked() || nowNanos >= nextRoundAtNanos)) {
+        if (!isOpen && !isAsleep && (!isChecked() || nowNanos >= nextRoundAtNanos)) {
             open(nowNanos);
         }
     }
@@ -174,7 +177,7 @@ public final class ClockRounds extends LoopTask {
         askAtNanos = nowNanos + waitNanos;
         boolean hasGroupVersion = Format.CLOCK_READINGS.isPartOf(loop.apply().version());
         for (PeerId voter : members.voters()) {
-            if (isAwaited(voter) && (hasGroupVersion || answersByVersion.containsKey(voter))) {
+            if (isAwaited(voter) && (hasGroupVersion || supportsReadings.containsKey(voter))) {
                 send(voter, ClockReading.newBuilder().setAskedAtNanos(nowNanos));
             }
         }
@@ -184,7 +187,7 @@ public final class ClockRounds extends LoopTask {
         return !voter.equals(context.self())
                 && !answers.containsKey(voter)
                 && Format.CLOCK_READINGS.isPartOf(context.version())
-                && answersByVersion.getOrDefault(voter, true);
+                && supportsReadings.getOrDefault(voter, true);
     }
 
     private void send(PeerId to, ClockReading.Builder message) {
@@ -218,7 +221,7 @@ public final class ClockRounds extends LoopTask {
         }
         // The log time may have to break a tie.
         boolean mayLackLogTime =
-                progress.role() == Role.CANDIDATE || (leads && !loop.apply().hasAppliedInheritedLog());
+                progress.role() == Role.CANDIDATE || (isLeader && !loop.apply().hasAppliedInheritedLog());
         if (isConfirmed || agreeing == readings.size() || !mayLackLogTime) {
             clock.decide(own, readings, voters);
             close(members, isConfirmed || (awaited == 0 && agreeing == readings.size()), nowNanos);
@@ -241,7 +244,7 @@ public final class ClockRounds extends LoopTask {
         long group = clock.groupOffset().orElseThrow();
         answers.forEach((peer, answer) ->
                 advice.measured(peer, Duration.ofMillis(answer.reading().aheadOf(group))));
-        advice.logNews();
+        advice.logNewFindings();
     }
 
     @Override
@@ -272,7 +275,7 @@ public final class ClockRounds extends LoopTask {
     /** Records the version that a peer has reported. An older build would log a question as an invalid frame. */
     @Override
     protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
-        if (!isOtherStorage && answersByVersion.put(from, Format.CLOCK_READINGS.isPartOf(envelope.version())) == null) {
+        if (!isOtherStorage && supportsReadings.put(from, Format.CLOCK_READINGS.isPartOf(envelope.version())) == null) {
             askAtNanos = Long.MIN_VALUE;
         }
     }
@@ -280,15 +283,15 @@ public final class ClockRounds extends LoopTask {
     /** Forgets the version of a peer, because it may return with another build. */
     @Override
     protected void onDisconnect(PeerId peer, long nowNanos) {
-        answersByVersion.remove(peer);
+        supportsReadings.remove(peer);
     }
 
     @Override
     protected State state() {
-        if (loop.isLeader() && !isChecked() && !rests) {
+        if (loop.isLeader() && !isChecked() && !isAsleep) {
             return State.BUSY;
         }
-        return leadsOrSeeks ? State.WATCHING : State.IDLE;
+        return isLeaderOrCandidate ? State.WATCHING : State.IDLE;
     }
 
     @Override
@@ -298,6 +301,6 @@ public final class ClockRounds extends LoopTask {
 
     @Override
     protected long wakeAt(long nowNanos) {
-        return pollWhile(leads && !isChecked() && loop.clock().isRunning(), nowNanos);
+        return pollWhile(isLeader && !isChecked() && loop.clock().isRunning(), nowNanos);
     }
 }

@@ -115,13 +115,13 @@ public final class GroupClock {
     }
 
     /** Returns how far the own wall clock is ahead of the group; 0 if that is unknown. */
-    Duration ownLead() {
+    Duration ownSkew() {
         Decision last = decision;
         return Duration.ofMillis(last != null && last.holdsFor(ownOffset()) ? -last.correction() : 0);
     }
 
     /** Returns how far the log time is ahead of the best time that this replica knows. */
-    Duration logLead() {
+    Duration logSkew() {
         return Duration.ofMillis(applied.logMillis() - millisAtMost());
     }
 }

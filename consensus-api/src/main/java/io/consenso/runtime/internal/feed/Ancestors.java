@@ -40,7 +40,10 @@ final class Ancestors {
         return all().stream().filter(end -> index < end.index()).findFirst().flatMap(EventPosition::history);
     }
 
-    /** A replica restores its snapshot before it knows whether that is the backup. */
+    /**
+     * Returns the stored ancestors, and the history of the restored snapshot if that snapshot is a backup. This is
+     * decided at each call, because a replica restores its snapshot before it knows whether it is a backup.
+     */
     private synchronized List<EventPosition> all() {
         Optional<EventPosition> ofBackup = endOfSnapshot.filter(end -> end.index() == identity.backupIndex() + 1
                 && stored.stream().noneMatch(earlier -> earlier.history().equals(end.history())));

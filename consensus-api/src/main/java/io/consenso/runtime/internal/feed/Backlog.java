@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Lets the events on disk that the slowest consumer has not handled outlive the retention, up to a size. Reports the
- * consumer from a quarter of that size on.
+ * Keeps events on disk beyond the retention while the slowest consumer has not handled them, up to {@code
+ * consumerBacklogBytesMax}. Reports that consumer when its backlog reaches a quarter of this limit.
  */
 final class Backlog {
     private static final Logger LOG = ForeignText.logger(Feed.class);

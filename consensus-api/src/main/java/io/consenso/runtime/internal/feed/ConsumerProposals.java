@@ -46,7 +46,9 @@ public final class ConsumerProposals extends LoopTask {
         }
     }
 
-    /** The changes take outcomes along, because a series of them delays the idle seal. */
+    /**
+     * Proposes the changes together with a seal, because a series of such entries would keep delaying the idle seal.
+     */
     private void propose(List<ConsumerChange> changes) {
         ProposalBatcher batcher = loop.batcher();
         // An entry that is not in the log yet has earlier outcomes.

@@ -95,22 +95,22 @@ final class ConsumerRunner {
                 return false;
             }
             long runner = context.host().random().nextLong() | 1;
-            current = new Delivery(new ConsumerTurn(name, leadership, runner, consumers, lane));
+            current = new Delivery(new ConsumerOwnership(name, leadership, runner, consumers, lane));
             delivery = current;
         }
-        current.turn.update();
-        if (current.turn.isOver()) {
+        current.ownership.update();
+        if (current.ownership.isOver()) {
             current.end();
             delivery = null;
             failure = null;
             return true;
         }
-        return current.turn.mayHandle() && current.step();
+        return current.ownership.mayHandle() && current.step();
     }
 
-    /** Reads and delivers the events of one turn. */
+    /** Reads and delivers the events while the runner owns the consumer. */
     private final class Delivery {
-        private final ConsumerTurn turn;
+        private final ConsumerOwnership ownership;
         private final Backoff retry = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
         private EventReader events = new EventReader(Bytes.EMPTY);
 
@@ -121,8 +121,8 @@ final class ConsumerRunner {
         private @Nullable FeedEvent<Bytes> unhandled;
         private boolean isPausing;
 
-        Delivery(ConsumerTurn turn) {
-            this.turn = turn;
+        Delivery(ConsumerOwnership ownership) {
+            this.ownership = ownership;
         }
 
         boolean step() {
@@ -135,7 +135,7 @@ final class ConsumerRunner {
                         Bytes.wrap(events.value().toArray()), events.after().in(origin()));
             }
             FeedEvent<Bytes> event = unhandled;
-            return event == null ? turnPage() : turn.hasBegun(events.index()) && deliver(event);
+            return event == null ? loadNextPage() : ownership.hasBegun(events.index()) && deliver(event);
         }
 
         /** Returns the history that has emitted the current event, so that a restore does not change its position. */
@@ -151,11 +151,11 @@ final class ConsumerRunner {
             }
             unhandled = null;
             succeeded();
-            turn.handled(Place.of(event.next()));
+            ownership.handled(Place.of(event.next()));
             return true;
         }
 
-        private boolean turnPage() {
+        private boolean loadNextPage() {
             ConsumerPositions.Stored stored = consumers.positions().get(name);
             if (stored == null) {
                 // A signal follows the removal.
@@ -211,7 +211,7 @@ final class ConsumerRunner {
                 }
                 LOG.warn("{}: the consumer {} accepts a gap: {}", context.name(), name, loss.getMessage());
             }
-            turn.handled(oldest);
+            ownership.handled(oldest);
             succeeded();
             nextPage = loss.oldest();
             return true;

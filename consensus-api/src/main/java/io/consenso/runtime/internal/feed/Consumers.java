@@ -62,7 +62,7 @@ public final class Consumers implements StatePart {
         return positions;
     }
 
-    public PendingChanges pending() {
+    PendingChanges pending() {
         return pending;
     }
 
@@ -127,7 +127,7 @@ public final class Consumers implements StatePart {
     }
 
     /** Sets the epoch in which this replica leads, or 0. Loop lane. */
-    public void setLeadership(long leadingEpoch) {
+    void setLeadership(long leadingEpoch) {
         if (epoch != leadingEpoch) {
             pending.clear();
             epoch = leadingEpoch;

@@ -28,7 +28,10 @@ final class DiskEvents implements OlderEvents {
     private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
     private static final int RUNS = 32;
 
-    /** Events that are held for long would otherwise have ever more runs for their times. */
+    /**
+     * From this many runs on, only its size ends a run, and not its age. Otherwise the list of runs would keep growing
+     * while a consumer holds old events.
+     */
     private static final int TIMED_RUNS_MAX = 1_024;
 
     private final ReservedRows rows;

@@ -43,7 +43,7 @@ public final class Feed {
     private final OlderReads reads;
 
     // Apply lane only.
-    private boolean hasNews;
+    private boolean hasChanged;
     private boolean knowsHistory;
     private long expiryMillis;
 
@@ -88,7 +88,7 @@ public final class Feed {
     public void add(long index, int firstOrdinal, List<Bytes> events, long millis) {
         pace.working();
         pace.emitted(store.add(index, firstOrdinal, events, millis));
-        hasNews = true;
+        hasChanged = true;
     }
 
     /** Lets readers have the events up to this entry. Call it when queries see the entry. Apply lane. */
@@ -97,12 +97,12 @@ public final class Feed {
         pace.published();
         if (!knowsHistory && context.identity().get().isPresent()) {
             knowsHistory = true;
-            hasNews = true;
+            hasChanged = true;
         }
         synchronized (this) {
             publishedIndex = index;
-            boolean mustServe = hasNews && !isServing && !waiting.isEmpty();
-            hasNews = false;
+            boolean mustServe = hasChanged && !isServing && !waiting.isEmpty();
+            hasChanged = false;
             if (!mustServe) {
                 return;
             }
@@ -170,7 +170,7 @@ public final class Feed {
         store.restore(header, index, rows);
         ancestors.restore(header, index);
         reads.clear();
-        hasNews = true;
+        hasChanged = true;
     }
 
     /**

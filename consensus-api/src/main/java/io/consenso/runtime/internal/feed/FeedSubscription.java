@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Reads a feed page by page, and passes the events to a subscriber as far as it has requested them. The subscriber runs on
- * a lane of its own, which ends with the subscription.
+ * Reads a feed page by page, and passes the events to a subscriber as far as it has requested them. The subscriber runs
+ * on a lane of its own, which ends with the subscription.
  *
  * <p>A large page means that the subscriber is behind, or that one event is large. With one of a few permits, the
- * subscription reads the next page meanwhile. Without one, it does not even keep a large event until that is requested.
+ * subscription reads the next page meanwhile. Without a permit, it drops a large event that the subscriber has not
+ * requested yet, and reads it again later.
  */
 final class FeedSubscription implements Flow.Subscription {
     private static final Logger LOG = ForeignText.logger(FeedSubscription.class);
@@ -133,7 +134,7 @@ final class FeedSubscription implements Flow.Subscription {
     /** Delivers an event or continues with the next page. Returns false if it must wait. */
     private boolean step(Flow.Subscriber<? super FeedEvent<Bytes>> target) {
         if (!events.hasNext()) {
-            return !isPausing && !(awaitsDemand && demand.get() == 0) && turnPage();
+            return !isPausing && !(awaitsDemand && demand.get() == 0) && loadNextPage();
         } else if (demand.get() == 0) {
             return false;
         }
@@ -156,7 +157,7 @@ final class FeedSubscription implements Flow.Subscription {
         return true;
     }
 
-    private boolean turnPage() {
+    private boolean loadNextPage() {
         if (hasPermit && reading != null && reading.isCompletedExceptionally()) {
             // It may have failed long ago, or on another member.
             reading = null;

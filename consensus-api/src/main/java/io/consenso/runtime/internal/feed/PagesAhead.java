@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PagesAhead {
     private static final int READERS_MAX = 4;
 
-    /** With the part that exceeds it, this fits the largest page. */
+    /** The size of a read. Its last part may exceed this size, and the result still fits the largest page. */
     private static final int READ_BYTES = 960 << 10;
 
     private static final long KEPT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -49,7 +49,10 @@ final class PagesAhead {
         this.lane = lane;
     }
 
-    /** Returns how much to read for a page. Half of it lets the page end with a part, which is then not read again. */
+    /**
+     * Returns how much to read for a page. Without a free slot, that is half a page: the page then ends where a part
+     * ends, and no part is read twice.
+     */
     synchronized int bytesToRead(Place from, int pageBytes) {
         return slots.size() < READERS_MAX || slots.containsKey(from) ? READ_BYTES : pageBytes / 2;
     }

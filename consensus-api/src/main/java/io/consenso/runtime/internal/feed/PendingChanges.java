@@ -15,8 +15,8 @@ import java.util.function.Predicate;
  * Collects the changes of consumers until the leader's loop proposes them. A later position replaces an earlier one. A
  * change may be lost, so a runner repeats it until it is applied. Thread-safe.
  */
-public final class PendingChanges {
-    private static final long GATHER_NANOS = Duration.ofMillis(100).toNanos();
+final class PendingChanges {
+    private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
 
     /** Keeps an entry below 1 KiB. */
     private static final int PER_ENTRY_MAX = 8;
@@ -36,7 +36,7 @@ public final class PendingChanges {
     }
 
     /** Sets what wakes the loop. */
-    public void onDue(Runnable wakeLoop) {
+    void onDue(Runnable wakeLoop) {
         wake = wakeLoop;
     }
 
@@ -49,7 +49,7 @@ public final class PendingChanges {
             }
             isArmed = true;
         }
-        context.callbacks().at(context.host().nanoTime() + GATHER_NANOS, () -> {
+        context.callbacks().at(context.host().nanoTime() + LINGER_NANOS, () -> {
             synchronized (this) {
                 isArmed = false;
             }
@@ -68,17 +68,17 @@ public final class PendingChanges {
         wake.run();
     }
 
-    public boolean isDue() {
+    boolean isDue() {
         return isDue;
     }
 
     /** Removes all changes, and returns those of each entry. */
-    public synchronized List<List<ConsumerChange>> take() {
+    synchronized List<List<ConsumerChange>> take() {
         return take(change -> true);
     }
 
     /** Removes all changes, and returns only the removals. */
-    public synchronized List<List<ConsumerChange>> takeRemovals() {
+    synchronized List<List<ConsumerChange>> takeRemovals() {
         return take(ConsumerChange::getRemove);
     }
 

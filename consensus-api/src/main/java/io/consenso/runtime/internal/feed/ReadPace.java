@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Lets a reader of older events yield to writes. While commands with events keep the apply lane busy, it gets three times as
- * many bytes as they emit. So it still catches up, and leaves the rest of the machine to them. Apply lane only, except {@link
- * #nextReadAt}.
+ * Lets a reader of older events yield to writes. While commands with events keep the apply lane busy, the reader gets
+ * three times as many bytes as the commands emit. So it still catches up, and leaves the rest of the machine to the
+ * commands. Apply lane only, except {@link #nextReadAt}.
  */
 final class ReadPace {
     private static final long WINDOW_NANOS = Duration.ofMillis(500).toNanos();
     private static final int FACTOR = 3;
 
-    /** The lane is busy if it works for the inverse share of the time. The rest may be spent on the log. */
+    /** The lane is busy if it works for at least 1 / BUSY_DIVISOR of the time. The rest may be spent on the log. */
     private static final int BUSY_DIVISOR = 4;
 
     /** Commands may be slow, or emit little. */

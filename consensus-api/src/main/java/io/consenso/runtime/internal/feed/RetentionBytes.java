@@ -46,7 +46,7 @@ final class RetentionBytes {
         return Math.max(Math.max(configuredMin, restoredBytes), Math.min(configuredMax, share));
     }
 
-    /** Follows a snapshot whose events all stay under this limit. */
+    /** Raises the default limit to the size that keeps all events of a restored snapshot. */
     void restored(long neededBytes) {
         restoredBytes = isDefault ? Math.min(neededBytes, DEFAULT_MAX) : 0;
     }

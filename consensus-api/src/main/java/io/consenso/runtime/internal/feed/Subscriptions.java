@@ -22,7 +22,7 @@ public final class Subscriptions {
     /** Each may hold a page of events, and block a thread. */
     static final int COUNT_MAX = 1_024;
 
-    /** So many of them may also hold a page that they do not need yet. */
+    /** This many subscriptions may also hold a page that they do not need yet. */
     static final int AHEAD_MAX = 8;
 
     private final String name;
@@ -39,7 +39,9 @@ public final class Subscriptions {
         /** Returns the page at a position. The request is repeated after {@code NotLeader} and {@code Overloaded}. */
         CompletableFuture<FeedPage> read(EventPosition from);
 
-        /** Does the same for one of the few subscriptions that may hold more. The page may be larger. */
+        /**
+         * Returns the page at a position for one of the few subscriptions that may hold more. The page may be larger.
+         */
         default CompletableFuture<FeedPage> readAhead(EventPosition from) {
             return read(from);
         }

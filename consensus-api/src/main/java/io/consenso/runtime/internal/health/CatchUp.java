@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * Finds the entry that a replica must reach before it counts as caught up: after its start, its addition, a fetched
- * snapshot and a repair. The commit index of a follower does not tell, because it covers only received entries. So the
- * replica requests one linearizable read. Loop lane only, except {@link #isReachedBy}.
+ * snapshot and a repair. The commit index of a follower does not show that entry, because it covers only received
+ * entries. So the replica requests one linearizable read. Loop lane only, except {@link #isReachedBy}.
  */
 public final class CatchUp extends LoopTask {
     private static final long UNKNOWN = Long.MAX_VALUE;
@@ -30,7 +30,7 @@ public final class CatchUp extends LoopTask {
     /** The first request whose answer counts. */
     private long firstId = nextId;
 
-    /** The leader that can name the goal, while that is unknown. */
+    /** The leader that is asked for the goal; empty once the goal is known. */
     private Optional<PeerId> asked = Optional.empty();
 
     public CatchUp(ReplicaLoop<?> loop) {

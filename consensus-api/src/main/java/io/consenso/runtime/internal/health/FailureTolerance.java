@@ -25,11 +25,13 @@ import java.util.function.BooleanSupplier;
  * Counts on the leader how many more voters may fail. It needs no frames of its own: each frame of the engine says
  * whether its sender can take part.
  *
- * <p>A silent voter counts for three election timeouts on the clock of the engine, so for longer while many groups are
- * awake. In a sleeping group, it counts until its connection ends.
+ * <p>A silent voter counts as available for three election timeouts on the clock of the engine, so for longer while
+ * many groups are awake. In a sleeping group, it counts until its connection ends.
  */
 public final class FailureTolerance extends LoopTask implements EnvelopeFields {
-    /** The sender knows no leader, has not caught up after a start or a snapshot, is in a dispute, or its disk hangs. */
+    /**
+     * The sender knows no leader, has not caught up after a start or a snapshot, may have diverged, or its disk hangs.
+     */
     public static final int UNFIT = 4;
 
     private static final int SILENT_TIMEOUTS = 3;
@@ -88,7 +90,7 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
         return loop.clock().nextSampleAt(nowNanos);
     }
 
-    /** Only a member with the whole log agrees to sleep. */
+    /** Records the report in a frame. An agreement to sleep counts too, because it requires the whole log. */
     @Override
     protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
         if (!isOtherStorage && (envelope.kind() == Envelope.Kind.ENGINE || envelope.kind() == Envelope.Kind.ASLEEP)) {

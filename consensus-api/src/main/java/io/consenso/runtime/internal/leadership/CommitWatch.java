@@ -22,10 +22,10 @@ import org.slf4j.Logger;
  * Lets a leader that cannot commit step down, if other voters can do better. The engines step down only when heartbeats
  * are not answered.
  *
- * <p>The leader cannot tell a voter that is down from one that only the others reach, nor a lost entry from a slow one.
- * So it starts a round of the {@link SuccessorSearch} every election timeout, and steps down for an offer in the current
- * round. Without an offer it stays, and serves queries. All times are those of the engine, whose heartbeats run the loop.
- * Loop lane only.
+ * <p>The leader cannot tell a voter that is down from one that only the others reach, nor a lost entry from a slow
+ * entry. So it starts a round of the {@link SuccessorSearch} every election timeout, and steps down for an offer in the
+ * current round. An offer says that another voter could be elected and commit. Without an offer the leader stays, and
+ * serves queries. All times are those of the engine, whose heartbeats run the loop. Loop lane only.
  *
  * <p>The first round starts when the leader has been unable to commit for two election timeouts. Slow disks and links
  * make the offer late too, so they cause no change. The former leader delays its next election by three election

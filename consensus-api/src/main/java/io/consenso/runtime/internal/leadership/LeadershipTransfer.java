@@ -31,15 +31,18 @@ public final class LeadershipTransfer extends LoopTask {
     /** How often a leader tries to hand over to a preferred one. A failed attempt can delay commands. */
     private static final long PREFERENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Only another turn shows whether a leader can commit again, and a failed one stops commands for seconds. */
+    /**
+     * How long a preferred leader that could not commit is passed over. Only leading again shows whether it has
+     * recovered, and a failed attempt stops commands for seconds.
+     */
     private static final long PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final ReplicaContext context;
     private final DiskSpace space;
-    /** The preferred leaders that have sent a frame since their last turn. */
+    /** The preferred leaders that have sent a frame since the last attempt to hand over to them. */
     private final Set<PeerId> untried = new HashSet<>();
 
-    /** When each preferred leader that could not commit may have its next turn. */
+    /** When each preferred leader that could not commit may be tried again. */
     private final Map<PeerId, Long> pausedUntil = new HashMap<>();
 
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
@@ -127,7 +130,10 @@ public final class LeadershipTransfer extends LoopTask {
         }
     }
 
-    /** Records a frame of a peer. If it is the preferred leader, it gets its turn also in a group that then sleeps. */
+    /**
+     * Records a frame of a peer. If the peer is preferred to this leader, a hand-over is tried even if the group then
+     * sleeps.
+     */
     @Override
     protected void onEnvelope(PeerId peer, Envelope envelope, boolean isOtherStorage, long nowNanos) {
         List<PeerId> order = context.options().preferredLeaders();
@@ -141,7 +147,7 @@ public final class LeadershipTransfer extends LoopTask {
         }
     }
 
-    /** Records that this leader makes way because it cannot commit. */
+    /** Records that the given leader is about to step down because it cannot commit. */
     void couldNotCommit(PeerId leader) {
         if (context.options().preferredLeaders().contains(leader)) {
             pausedUntil.put(leader, context.host().nanoTime() + PAUSE_NANOS);

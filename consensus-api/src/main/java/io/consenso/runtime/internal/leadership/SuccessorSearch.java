@@ -34,8 +34,8 @@ import java.util.function.BooleanSupplier;
  * <p>That quorum, with the voter itself, must be both an election quorum and a write quorum. The leader does not count.
  */
 final class SuccessorSearch {
-    /** A voter catches up until this number of rounds has brought it nothing of what the leader waits for. */
-    private static final int STILL_ROUNDS = 2;
+    /** A voter counts as catching up until it has received none of the awaited entries for this many rounds. */
+    private static final int STALLED_ROUNDS = 2;
 
     private final EngineFactory<?> protocol;
     private final FrameSender frames;
@@ -58,7 +58,7 @@ final class SuccessorSearch {
     private long commitIndex;
     private long receivedIndex;
     private long refusals;
-    private long stillSinceRound;
+    private long stalledSinceRound;
     private boolean hasFetched;
 
     SuccessorSearch(ReplicaLoop<?> loop, DiskSpace space, LeadershipTransfer transfer, BooleanSupplier isRestoring) {
@@ -95,8 +95,8 @@ final class SuccessorSearch {
     }
 
     /**
-     * Handles a frame of the search of another leader. As in an election, any storage may ask, because it may know newer
-     * members, but only one that counts gives support.
+     * Handles a frame of the search of another leader. As in an election, any storage may ask, because it may know
+     * newer members, but only the support of a storage that counts for quorums is accepted.
      */
     void receive(PeerId from, boolean isCounted, Succession message) {
         int order = message.getEpoch() == round.getEpoch()
@@ -120,13 +120,13 @@ final class SuccessorSearch {
     }
 
     private void join(Succession request) {
-        boolean isStill = isStill(request);
+        boolean isStalled = isStalled(request);
         round = request;
         asking.clear();
         supporters.clear();
         isOffered = false;
         // A disk that has nothing to write may hang, too.
-        isWriting = isStill
+        isWriting = isStalled
                 && log.isWritten()
                 && !space.isLow(self)
                 && !loop.current().isSuspended();
@@ -137,10 +137,11 @@ final class SuccessorSearch {
     }
 
     /**
-     * Returns whether nothing that the leader waits for arrives here. Entries after the awaited ones do not count. Those
-     * that this replica drops for lack of memory do: it would drop the entries of any leader.
+     * Returns whether this replica has made no progress towards the entries that the leader waits for. Later entries
+     * are no progress. Entries that this replica drops for lack of memory count as progress, because it would drop the
+     * entries of any other leader too.
      */
-    private boolean isStill(Succession request) {
+    private boolean isStalled(Succession request) {
         long received = Math.min(log.tail().lastIndex(), request.getAwaitedIndex());
         long refused = loop.router().memoryRefusals();
         if (request.getEpoch() != round.getEpoch()
@@ -150,13 +151,13 @@ final class SuccessorSearch {
                 || refused != refusals
                 || hasFetched
                 || isRestoring.getAsBoolean()) {
-            stillSinceRound = request.getRound();
+            stalledSinceRound = request.getRound();
         }
         receivedIndex = received;
         refusals = refused;
         commitIndex = loop.progress().commitIndex();
         hasFetched = false;
-        return request.getRound() - stillSinceRound >= STILL_ROUNDS;
+        return request.getRound() - stalledSinceRound >= STALLED_ROUNDS;
     }
 
     /** Notices the end of the write of this round. Call it after a poll, which has started that write. */

@@ -32,15 +32,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs a {@link StorageReplacement} on the leader for a voter that was started with {@code replaceLostStorage}. The voter
- * stores its {@link Place} and keeps asking, so a later leader adds it if this one stops after the removal. Loop lane only.
+ * Runs a {@link StorageReplacement} on the leader for a voter that was started with {@code replaceLostStorage}. The
+ * voter stores its {@link Place} and keeps asking, so a later leader adds the voter if this leader stops after the
+ * removal. Loop lane only.
  *
- * <p>No leader can remove one of two voters. The {@link SurvivingVoter} continues alone, and adds it again.
+ * <p>No leader can remove one of two voters. The {@link SurvivingVoter} continues alone, and adds the other voter
+ * again.
  */
-public final class DiskReplacementRequests {
+final class DiskReplacementRequests {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.ReplacementWishes");
 
-    /** Exceeds the longest pause between two wishes of a voter. */
+    /** Exceeds the longest pause between two requests of a voter. */
     private static final long REQUEST_LASTS_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final ReplicaContext context;
@@ -59,7 +61,7 @@ public final class DiskReplacementRequests {
     /** The voter that this replica has invited without a leader, until it answers. */
     private @Nullable Returning invited;
 
-    /** The voter that this replica has removed without a leader, until it leads. */
+    /** The voter that this replica has removed without a leader, until this replica leads. */
     private @Nullable Returning removed;
 
     private record Attempt(long storageId, CompletableFuture<?> result) {}
@@ -67,7 +69,7 @@ public final class DiskReplacementRequests {
     private record Returning(PeerId peer, long storageId, Place place) {}
 
     /** @param takeOver begins to make this replica the only member, and returns whether it could */
-    public DiskReplacementRequests(
+    DiskReplacementRequests(
             ReplicaContext context,
             EngineFactory<?> engine,
             ReplicaLog log,
@@ -84,11 +86,11 @@ public final class DiskReplacementRequests {
     }
 
     /**
-     * Serves the wish in an introduction, if it has one.
+     * Serves the request in a hello, if it has one.
      *
      * @param isChanging whether the engine was asked for a change that has not ended
      */
-    public void onHello(Hello hello, Progress progress, boolean isChanging) {
+    void onHello(Hello hello, Progress progress, boolean isChanging) {
         Membership members = progress.membership();
         boolean isBusy = isBusy(members, isChanging);
         PeerId peer = hello.forwardedFor().orElse(hello.from());
@@ -109,7 +111,7 @@ public final class DiskReplacementRequests {
     }
 
     /** Adds the voter that this replica has removed on its own. */
-    public void proceed(Progress progress, boolean isChanging) {
+    void proceed(Progress progress, boolean isChanging) {
         Returning voter = removed;
         if (voter != null && progress.role() == Role.LEADER) {
             removed = null;
@@ -151,7 +153,7 @@ public final class DiskReplacementRequests {
     }
 
     /**
-     * Invites the voter first. Its answer shows that the wish is no late frame, and that it has stored its place.
+     * Invites the voter first. Its answer shows that the request is no late frame, and that it has stored its place.
      * So it is added again even if this replica crashes after the removal.
      */
     private void replaceWithoutLeader(Hello request, Progress progress) {
@@ -195,11 +197,14 @@ public final class DiskReplacementRequests {
         }
     }
 
-    /** The voter has no log, so it asks the founders and the members that have greeted it. They pass its wish on. */
+    /**
+     * The voter has no log, so it asks the founders and the members that have sent it a hello. They forward its request
+     * to the leader.
+     */
     private void addAgain(PeerId peer, Hello request, Progress progress, boolean isBusy) {
         Membership members = progress.membership();
-        Place place = request.said().getPlace();
-        if (!request.said().hasPlace() || Places.isGivenUp(place, members) || isBusy) {
+        Place place = request.header().getPlace();
+        if (!request.header().hasPlace() || Places.isGivenUp(place, members) || isBusy) {
             return;
         } else if (progress.role() != Role.LEADER) {
             progress.leader()
@@ -220,7 +225,7 @@ public final class DiskReplacementRequests {
         });
     }
 
-    /** A wish comes from another process, so one that would lead to invalid members must not halt this replica. */
+    /** A request comes from another process, so one that would lead to invalid members must not halt this replica. */
     private void attempt(PeerId peer, long storageId, Supplier<CompletableFuture<Membership>> change) {
         try {
             onAttempt(peer, storageId, change.get());

@@ -24,7 +24,10 @@ public final class LongIds {
         return ids.stream().filter(id -> id.value().length() > SHORT_LENGTH_MAX).findFirst();
     }
 
-    /** Throws {@link IllegalArgumentException} if one of the ids is long, and the options keep the way back open. */
+    /**
+     * Throws {@link IllegalArgumentException} if one of the ids is long, and the options allow a downgrade to such a
+     * build.
+     */
     public static void requireAllowed(ReplicaOptions options, Collection<PeerId> ids) {
         Optional<PeerId> id = firstIn(ids);
         if (id.isPresent() && options.libraryVersion() < VERSION.library()) {

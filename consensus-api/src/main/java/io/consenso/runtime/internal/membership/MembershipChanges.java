@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 /** Passes changes of the members to the engine: those that are requested, missing storage ids, and replaced disks. */
 public final class MembershipChanges extends LoopTask {
     private final MembershipRequests changes;
-    private final StorageNaming naming;
+    private final StorageIdProposal storageIds;
     private final DiskReplacementRequests replacements;
 
     /**
@@ -39,12 +39,12 @@ public final class MembershipChanges extends LoopTask {
         EngineFactory<?> protocol = loop.setup().engine();
         changes = new MembershipRequests(
                 context, stored, formation.joinHandshake(), protocol, versions, loop.apply()::version);
-        naming = new StorageNaming(stored.peers(), formation, versions, loop.apply()::version);
+        storageIds = new StorageIdProposal(stored.peers(), formation, versions, loop.apply()::version);
         replacements = new DiskReplacementRequests(context, protocol, loop.log(), formation, this::change, takeOver);
         bootstrap.onHello(this::onHello);
     }
 
-    /** Changes the members of the group; see {@link MembershipRequests.Request}. Any thread. */
+    /** Changes the members of the group; {@link MembershipRequests.Request} describes the parameters. Any thread. */
     public CompletableFuture<Membership> change(Membership requested, Optional<PeerId> returning, boolean isForced) {
         CompletableFuture<Membership> future = new CompletableFuture<>();
         long deadline = loop.context().deadline(loop.context().host().nanoTime());
@@ -63,13 +63,13 @@ public final class MembershipChanges extends LoopTask {
     }
 
     private void onHello(Hello hello) {
-        naming.onHello(hello, loop.progress());
+        storageIds.onHello(hello, loop.progress());
         replacements.onHello(hello, loop.progress(), changes.isSubmitted());
     }
 
     @Override
     protected State state() {
-        return changes.isIdle() && naming.isIdle() ? State.IDLE : State.BUSY;
+        return changes.isIdle() && storageIds.isIdle() ? State.IDLE : State.BUSY;
     }
 
     @Override
@@ -90,7 +90,7 @@ public final class MembershipChanges extends LoopTask {
                 changes.start(loop.engine(), progress);
             }
         }
-        naming.start(loop.engine(), progress, knowsVersion && !changes.isSubmitted());
+        storageIds.start(loop.engine(), progress, knowsVersion && !changes.isSubmitted());
     }
 
     @Override

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * <p>Before a process becomes a member, the leader asks it for its storage id. The log entry that adds the process
  * contains the id, so no member ever counts an answer from another storage.
  */
-public final class MembershipRequests {
+final class MembershipRequests {
     /** New members must fetch the state first, which can take long. */
     private static final long COMPLETION_NANOS_MAX = Duration.ofMinutes(10).toNanos();
 
@@ -58,7 +58,7 @@ public final class MembershipRequests {
     private Optional<ConsensusException.Halted> closed = Optional.empty();
 
     /** A request that has not been answered. */
-    public static final class Request {
+    static final class Request {
         private final Membership requested;
         private final Optional<PeerId> returning;
         private final boolean isForced;
@@ -78,7 +78,7 @@ public final class MembershipRequests {
          *     member runs with a new one
          * @param isForced whether the change begins although too few of the requested voters answer
          */
-        public Request(
+        Request(
                 Membership requested,
                 Optional<PeerId> returning,
                 boolean isForced,
@@ -113,7 +113,7 @@ public final class MembershipRequests {
         }
     }
 
-    public MembershipRequests(
+    MembershipRequests(
             ReplicaContext context,
             StoredState stored,
             JoinHandshake joinHandshake,
@@ -129,7 +129,7 @@ public final class MembershipRequests {
     }
 
     /** Adds a request. Any thread. Throws if this replica has stopped, or if the engine cannot have these members. */
-    public synchronized void add(Request request) {
+    synchronized void add(Request request) {
         if (closed.isPresent()) {
             throw closed.get();
         }
@@ -141,17 +141,17 @@ public final class MembershipRequests {
         requests.add(request);
     }
 
-    public synchronized boolean isIdle() {
+    synchronized boolean isIdle() {
         return requests.isEmpty();
     }
 
     /** Returns whether the engine was asked for a change that has not ended. */
-    public synchronized boolean isSubmitted() {
+    synchronized boolean isSubmitted() {
         return requests.stream().anyMatch(request -> request.isSubmitted);
     }
 
     /** Passes requests to the engine when the storage ids of all new members are known. */
-    public synchronized void start(Engine<?> engine, Progress progress) {
+    synchronized void start(Engine<?> engine, Progress progress) {
         if (progress.role() != Role.LEADER || progress.successor().isPresent()) {
             return;
         }
@@ -237,8 +237,8 @@ public final class MembershipRequests {
     }
 
     /**
-     * Checks only the addresses that the request stores, so an invalid one in the log prevents no other change. That of
-     * a returning member is stored again after its removal.
+     * Checks only the addresses that the request stores, so an invalid address in the log prevents no other change. The
+     * address of a returning member is checked too, because it is stored again after the removal.
      */
     private Runnable offerAddresses(Request request, Membership current) {
         Map<PeerId, String> before = AddressBook.addressesIn(current);
@@ -306,8 +306,9 @@ public final class MembershipRequests {
     }
 
     /**
-     * Returns the processes whose storage is unknown: new members and a returning one that have not answered yet.
-     * A founder may stay without an id only if no replica can have noted one.
+     * Returns the processes whose storage is unknown: new members and a returning one that have not answered yet. A
+     * founder may stay without an id only if the founding record is agreed, because no replica can then have noted an
+     * id for it.
      */
     private Set<PeerId> unknown(Request request) {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
@@ -339,7 +340,7 @@ public final class MembershipRequests {
     }
 
     /** Completes the requests that the last poll has decided. */
-    public synchronized void afterPoll(Progress progress, long nowNanos) {
+    synchronized void afterPoll(Progress progress, long nowNanos) {
         Membership members = progress.membership();
         if (!lastMembers.equals(Optional.of(members))
                 && lastMembers
@@ -347,7 +348,7 @@ public final class MembershipRequests {
                         .isEmpty()) {
             sameSince = members.index();
         }
-        // Also if they are equal: the same object is compared at once.
+        // Keeps the new object even if it is equal, because comparing an object with itself is fast.
         lastMembers = Optional.of(members);
         requests.removeIf(request -> isDecided(request, progress, nowNanos));
     }
@@ -437,7 +438,7 @@ public final class MembershipRequests {
     }
 
     /** Fails all requests and refuses new ones. */
-    public void close(ConsensusException.Halted reason) {
+    void close(ConsensusException.Halted reason) {
         List<Request> open;
         synchronized (this) {
             closed = Optional.of(reason);

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
  * Decides whether this replica may remove a voter with a lost storage on its own, because no leader can. Loop lane
  * only.
  *
- * <p>It may if the group has no third member, and this replica is in every quorum. It then has all committed entries
- * and has seen all promises, and the lost storage can decide nothing without it. That must also hold for each change of
- * the members in its log, because the change may have been completed elsewhere. The group keeps its history and its
- * sessions. The next engine waits for leases, as after any start.
+ * <p>That is safe if the group has no third member, and this replica is in every quorum. It then has all committed
+ * entries and has seen all promises, and the lost storage can decide nothing without it. That must also hold for each
+ * change of the members in its log, because the change may have been completed elsewhere. The group keeps its history
+ * and its sessions. The next engine waits for leases, as after any start.
  *
  * <p>A storage that was itself removed in this way cannot know that. If it returns, only a member can tell it. So a
  * replica gives the members two election timeouts after its start.

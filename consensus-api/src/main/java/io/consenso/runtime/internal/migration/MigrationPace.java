@@ -5,8 +5,9 @@ package io.consenso.runtime.internal.migration;
 import java.time.Duration;
 
 /**
- * Decides after which parts of a migration commands may run. Commands add rows to the migration. Parts must cover a quarter
- * more than these before the next commands, so the migration ends under any load. Loop lane only.
+ * Decides after which parts of a migration commands may run. Commands add rows to the migration. Before commands run
+ * again, the parts must convert a quarter more rows than the last commands have added, so the migration ends under any
+ * load. Loop lane only.
  *
  * <p>Commands also run when they have waited for some time. That time grows only while the parts fall further behind.
  */
@@ -16,7 +17,10 @@ final class MigrationPace {
     /** Keeps sums of wild estimates from overflowing. */
     private static final long ROWS_MAX = 1L << 40;
 
-    /** What the last part has left, or more than any estimate if commands have not run since. */
+    /**
+     * The estimate of the remaining rows before the last commands ran. It is {@link Long#MAX_VALUE} if no commands have
+     * run since the last part, so that no rows count as added.
+     */
     private long leftBeforeCommands = Long.MAX_VALUE;
 
     private long owedRows;

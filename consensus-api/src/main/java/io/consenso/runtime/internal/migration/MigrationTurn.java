@@ -59,7 +59,7 @@ public final class MigrationTurn extends LoopTask {
         /** Commands have their turn. */
         COMMANDS,
 
-        /** Commands wait, and so does the part, until the log is applied. */
+        /** Commands are held. The next part is planned when the whole log is applied. */
         DRAINING,
 
         PLANNING,
@@ -189,10 +189,10 @@ public final class MigrationTurn extends LoopTask {
         planned = null;
         boolean isTurn = next != Stage.IDLE && next != Stage.COMMANDS;
         // A primary executes requests on its applied state, which the part would outdate.
-        boolean isFollowed = next == Stage.PROPOSED
+        boolean admitsCommands = next == Stage.PROPOSED
                 && areCommandsNext
                 && !apply.replication().logsUpdates();
-        hold.set(isTurn && !isFollowed);
+        hold.set(isTurn && !admitsCommands);
         watch.from(isTurn ? 0 : NEVER, NEVER);
     }
 

@@ -93,7 +93,10 @@ public final class Migrations implements StatePart {
         return running != null && Format.MIGRATIONS.isPartOf(logged);
     }
 
-    /** Returns the highest version up to this one that a leader may log. Older builds can return until it does. */
+    /**
+     * Returns the highest version up to this one that a leader may log. A version with a migration must wait until all
+     * members support migrations. Until it is logged, members can return to older builds.
+     */
     public Version loggable(Version supported) {
         Integer next = declared.higher(logged.application());
         return next == null || Format.MIGRATIONS.isPartOf(supported)
@@ -115,7 +118,7 @@ public final class Migrations implements StatePart {
     }
 
     /** Sets or clears why this leader cannot plan the next part. */
-    public void setFailure(Optional<String> text) {
+    void setFailure(Optional<String> text) {
         failure = text;
     }
 
@@ -260,7 +263,7 @@ public final class Migrations implements StatePart {
         logged = group;
         isRestored = true;
         if (version > inEffect) {
-            announce(version, index);
+            restoreVersion(version, index);
         }
         if (header.hasMigration()) {
             begin(MigrationCodec.decode(progress), index);
@@ -269,8 +272,11 @@ public final class Migrations implements StatePart {
         }
     }
 
-    /** The call may have effects, as in the log. They are dropped, because the snapshot has them. */
-    private void announce(int version, long index) {
+    /**
+     * Tells the state machine the version of a snapshot. It may cause effects in that call, as it may for a log entry.
+     * They are dropped, because the snapshot already contains them.
+     */
+    private void restoreVersion(int version, long index) {
         if (effects != null) {
             outcomes.calls().begin();
             effects.begin();

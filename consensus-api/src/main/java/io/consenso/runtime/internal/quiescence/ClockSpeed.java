@@ -37,7 +37,10 @@ final class ClockSpeed {
     /** A lost entry must be sent again long before the deadlines of its commands. */
     private static final int SLOWDOWN_MAX_UNCOMMITTED = 3;
 
-    /** Replaces that limit if very many leaders wait. The node is then overloaded, and their heartbeats add to it. */
+    /**
+     * Replaces {@link #SLOWDOWN_MAX_UNCOMMITTED} if very many leaders wait. The node is then overloaded, and their
+     * heartbeats add to it.
+     */
     private static final int SLOWDOWN_MAX_OVERLOADED = 5;
 
     /** Frames of a failed peer may arrive shortly after the report that its connection has ended. */
@@ -67,7 +70,10 @@ final class ClockSpeed {
     /** Limits the slowdown while there is no leader. */
     private int leaderlessSlowdownMax;
 
-    /** When that limit rises at the latest, in the time of the engine. Learners and witnesses make no attempts. */
+    /**
+     * When {@link #leaderlessSlowdownMax} rises at the latest, in the time of the engine. Learners and witnesses make
+     * no attempts.
+     */
     private long leaderlessStepAt;
 
     /** Whether a peer has returned since the last poll. It knows no leader before the next heartbeat. */
@@ -76,7 +82,10 @@ final class ClockSpeed {
     /** Whether this leader has woken up, and has not reported its speed to all members since then. */
     private boolean isFirstReportDue;
 
-    /** Whether the next poll would choose the same speed, unless the load of the node changes or a peer has news. */
+    /**
+     * Whether the next poll would choose the same speed, unless the load of the node changes or a peer reports a
+     * change.
+     */
     private boolean isSettled;
 
     /**

@@ -161,7 +161,10 @@ final class Sleep {
         }
     }
 
-    /** Wakes up for a frame, unless the frame is about sleep or the peer sent it before its answer. */
+    /**
+     * Wakes up for a frame, unless the frame is about sleep or the peer sent it before its answer to the request to
+     * sleep.
+     */
     void onFrame(PeerId from, Envelope.Kind kind, Progress progress, long nowNanos) {
         if (kind != Envelope.Kind.CLOCK) {
             silent.remove(from);
@@ -248,7 +251,10 @@ final class Sleep {
         missing.forEach(peer -> frames.send(peer, Envelope.Kind.SLEEP, request));
     }
 
-    /** Ends an attempt. Members that were silent before it as well have probably stopped, and the others may sleep. */
+    /**
+     * Ends an attempt to sleep that some members have not answered. If all of them were already silent before this
+     * attempt, they have probably stopped, and the group sleeps without them. Otherwise the leader wakes up.
+     */
     private void giveUp(long nowNanos) {
         boolean isExpected = silent.containsAll(missing);
         silent = new HashSet<>(missing);

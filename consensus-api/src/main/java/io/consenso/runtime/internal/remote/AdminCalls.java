@@ -111,8 +111,8 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
     static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (cause instanceof AnswerRoom.Missing missing) {
-            return RemoteCalls.refusal(missing.isOverloaded());
+        if (cause instanceof AnswerBackpressure.Refused refused) {
+            return RemoteCalls.refusal(refused.isOverloaded());
         }
         String message = cause instanceof ConsensusException
                 ? String.valueOf(cause.getMessage())

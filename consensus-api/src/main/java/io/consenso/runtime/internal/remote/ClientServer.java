@@ -177,7 +177,7 @@ public final class ClientServer implements Transport.Receiver {
                         from,
                         request,
                         frameBytes,
-                        room -> execute(from, frame, room)
+                        backpressure -> execute(from, frame, backpressure)
                                 .exceptionally(failure -> new CallAnswer(AdminCalls.failure(failure, request))));
         }
     }
@@ -290,16 +290,18 @@ public final class ClientServer implements Transport.Receiver {
                 sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
     }
 
-    private CompletableFuture<CallAnswer> execute(PeerId client, ClientFrame frame, AnswerRoom room) {
+    private CompletableFuture<CallAnswer> execute(PeerId client, ClientFrame frame, AnswerBackpressure backpressure) {
         ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
-                case QUERY -> query(client, frame, room).thenApply(value -> answer(client, room, Frame.of(value)));
-                case FEED -> feed.read(request.getFeed(), value -> answer(client, room, value));
+                case QUERY ->
+                    query(client, frame, backpressure)
+                            .thenApply(value -> answer(client, backpressure, Frame.of(value)));
+                case FEED -> feed.read(request.getFeed(), value -> answer(client, backpressure, value));
                 case STATUS ->
                     (request.hasForwardTo() ? members.forward(request) : admin.execute(request))
                             .thenApply(CallAnswer::new);
-                default -> administer(client, request, room);
+                default -> administer(client, request, backpressure);
             };
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(new ConsensusException.ChangeRefused(ForeignText.reason(e)));
@@ -307,9 +309,9 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
-    private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame, AnswerRoom room) {
+    private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame, AnswerBackpressure backpressure) {
         ClientQuery query = frame.request().getQuery();
-        Read.Remote remote = new Read.Remote(() -> room.requireForQuery(client), query.getRenewsLease());
+        Read.Remote remote = new Read.Remote(() -> backpressure.requireForQuery(client), query.getRenewsLease());
         if (query.getTimeoutNanos() == 0) {
             return replica.query(frame.query(), mode(query), remote);
         }
@@ -319,7 +321,8 @@ public final class ClientServer implements Transport.Receiver {
         return answer.whenComplete((value, failure) -> timedQueries.remove(answer));
     }
 
-    private CompletableFuture<CallAnswer> administer(PeerId client, ClientRequest request, AnswerRoom room) {
+    private CompletableFuture<CallAnswer> administer(
+            PeerId client, ClientRequest request, AnswerBackpressure backpressure) {
         if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
         } else if (request.hasForwardTo()) {
@@ -328,7 +331,7 @@ public final class ClientServer implements Transport.Receiver {
             return CompletableFuture.completedFuture(new CallAnswer(location()));
         }
         return request.hasReadSnapshot()
-                ? read(client, request.getReadSnapshot(), room)
+                ? read(client, request.getReadSnapshot(), backpressure)
                 : admin.execute(request).thenApply(CallAnswer::new);
     }
 
@@ -345,7 +348,8 @@ public final class ClientServer implements Transport.Receiver {
         };
     }
 
-    private CompletableFuture<CallAnswer> read(PeerId client, SnapshotRequest request, AnswerRoom room) {
+    private CompletableFuture<CallAnswer> read(
+            PeerId client, SnapshotRequest request, AnswerBackpressure backpressure) {
         if (request.getOffset() < 0 || request.getBytesMax() < 0) {
             throw new IllegalArgumentException("the offset or the length is negative");
         }
@@ -354,16 +358,16 @@ public final class ClientServer implements Transport.Receiver {
                 client,
                 request,
                 (chunk, data) -> part.complete(
-                        room.hasRoom(client, data.length())
+                        backpressure.hasRoom(client, data.length())
                                 ? withValue(ClientReply.newBuilder().setChunk(chunk), Frame.of(data))
                                 : new CallAnswer(RemoteCalls.refusal(false))));
         return part;
     }
 
     /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
-    private CallAnswer answer(PeerId client, AnswerRoom room, Frame value) {
+    private CallAnswer answer(PeerId client, AnswerBackpressure backpressure, Frame value) {
         if (sessions.fitsFrame(value.length())) {
-            room.requireForAnswer(client, (int) value.length());
+            backpressure.requireForAnswer(client, (int) value.length());
         }
         return withValue(ClientReply.newBuilder(), value);
     }

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Forwards administrative requests to the leader or to another member. A call first asks for one of the {@link RequestDeduplicator}.
- * Until it has one, nothing is executed, so it can follow a new leader. Then it stays with the issuer. Thread-safe.
+ * Forwards administrative requests to the leader or to another member. A call first asks its target for a ticket, a
+ * number that allows one execution; see {@link RequestDeduplicator}. Until the call has a ticket, nothing is executed,
+ * so it can switch to a new leader. Afterwards it stays with the member that issued the ticket. Thread-safe.
  *
  * <p>The caller asks for a ticket every 200 ms, and only a member gets an answer. The receiver remembers the last 1,024
  * tickets.
@@ -188,7 +189,10 @@ public final class MemberCalls implements Transport.Receiver {
         }
     }
 
-    /** Any progress shows that the problem has ended, long before the notices are missed. */
+    /**
+     * Reports a health problem because a peer cannot deliver its frames. The problem ends as soon as the commit index
+     * advances, which is long before the report would expire.
+     */
     private void onUndeliverable(PeerId from, String reason) {
         Progress before = loop.end().progress();
         HealthProblems.Kind kind = before.leader().equals(Optional.of(from))

@@ -56,9 +56,9 @@ final class RemoteCalls {
     private volatile boolean isClosed;
 
     /** The limits of calls that are alike: on their number, on the memory of their requests, and on their answers. */
-    private record CallClass(CallLimit limit, Kind kind, AnswerRoom room) {
+    private record CallClass(CallLimit limit, Kind kind, AnswerBackpressure backpressure) {
         CallClass(ReplicaContext context, int callsMax, Kind kind) {
-            this(new CallLimit(callsMax, context.options().pendingBytesMax()), kind, new AnswerRoom(context));
+            this(new CallLimit(callsMax, context.options().pendingBytesMax()), kind, new AnswerBackpressure(context));
         }
     }
 
@@ -111,7 +111,7 @@ final class RemoteCalls {
             PeerId client,
             ClientRequest request,
             int frameBytes,
-            Function<AnswerRoom, CompletableFuture<CallAnswer>> execute) {
+            Function<AnswerBackpressure, CompletableFuture<CallAnswer>> execute) {
         Id id = new Id(client, request.getId());
         Call call = new Call(new CompletableFuture<>(), new CompletableFuture<>());
         CallClass own = classOf(request);
@@ -123,7 +123,7 @@ final class RemoteCalls {
         } else if (admit(id, call, own, request, frameBytes)) {
             boolean isKept =
                     ClientFrame.isChange(request) && context.transport().mayAdminister(client);
-            var unused = execute.apply(own.room()).thenAccept(answer -> finish(id, call, answer, isKept));
+            var unused = execute.apply(own.backpressure()).thenAccept(answer -> finish(id, call, answer, isKept));
         }
     }
 
@@ -203,7 +203,7 @@ final class RemoteCalls {
 
     void disconnected(PeerId client) {
         List.of(queries, renewals, adminCalls, feedCalls)
-                .forEach(own -> own.room().forget(client));
+                .forEach(own -> own.backpressure().forget(client));
     }
 
     /** Releases the memory of the calls that a closed replica will not answer. */

@@ -21,8 +21,9 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
     private static final int PAGE_BYTES = 256 << 10;
 
     /**
-     * If the client asks for it, and memory allows it. Under load, a round trip takes as long as a batch of commands, and
-     * a reader must gain on them. A frame just above 1 MiB would take two regions of a small heap.
+     * The size of a page if the client asks for large pages and memory allows them. Under load, a round trip takes as
+     * long as a batch of commands, so a reader catches up only if a page has more events than a batch. A frame just
+     * above 1 MiB would take two regions of a small heap.
      */
     private static final int PAGE_BYTES_MAX = 1_000 << 10;
 

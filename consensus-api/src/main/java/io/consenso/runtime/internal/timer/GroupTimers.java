@@ -14,8 +14,8 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Host;
 
 /**
- * Fires the timers of a state machine. They fire in any entry whose time has passed theirs, so a leader logs an empty
- * entry when one is due. The apply lane calls the public methods, unless they only return a part.
+ * Fires the timers of a state machine. A timer fires in any entry whose time has reached the timer's, so a leader logs
+ * an empty entry when a timer is due. Only the apply lane calls {@link #fire}, {@link #publish} and {@link #stop}.
  */
 public final class GroupTimers extends LoopTask {
     private final ApplyLane apply;
@@ -85,7 +85,7 @@ public final class GroupTimers extends LoopTask {
     /** A follower stays awake too. It must find out if the leader, which would fire the timer, is gone. */
     @Override
     protected State state() {
-        if (alarm.isRinging() || (loop.isLeader() && stamps.isAwaited())) {
+        if (alarm.wasDue() || (loop.isLeader() && stamps.isAwaited())) {
             return State.BUSY;
         }
         return loop.isLeader() && timers.hasLeases() ? State.WATCHING : State.IDLE;

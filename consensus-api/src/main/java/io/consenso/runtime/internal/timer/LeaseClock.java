@@ -9,21 +9,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time of lease timers: a counter of nanoseconds that depends only on the log. Apply lane only, unless a method says
- * otherwise.
+ * The time of lease timers: a counter of nanoseconds that depends only on the log. Apply lane only, unless a method
+ * says otherwise.
  *
  * <p>While the group has lease timers, a leader stamps its entries with its monotonic clock. The counter advances only
  * between two consecutive stamps of one leadership, by their difference. Any other stamp is a <em>restart</em>: each
  * lease gets its whole time again from there. So the time without a leader never counts.
  *
  * <p>A stamp also has the counter that its leader had applied, and only leases up to that value fire. The leader has
- * thus committed an entry after they ended. A leader that is cut off cannot do that, so its late entries end no lease.
+ * thus committed an entry after these leases ended. A leader that is cut off cannot do that, so its late entries end no
+ * lease.
  *
- * <p>Frequent restarts must not keep a lease for ever. The <em>proven time</em> adds up what each leadership has confirmed
- * of its own part of the counter. A lease no longer begins again once three times its length is proven. The whole counter
- * would not do: it has the time of leaders that were cut off, which in Multi-Paxos can overlap that of later entries.
+ * <p>Frequent restarts must not keep a lease for ever. The <em>proven time</em> adds up what each leadership has
+ * confirmed of its own part of the counter. A lease no longer begins again once three times its length is proven. The
+ * whole counter cannot serve as this measure: it includes the time of leaders that were cut off, and in Multi-Paxos
+ * that time can overlap the time of later entries.
  */
-public final class LeaseClock {
+final class LeaseClock {
     /** The next stamp is a restart. */
     private static final long NO_LEADERSHIP = 0;
 
@@ -40,7 +42,10 @@ public final class LeaseClock {
     /** The part of the counter that was not proven at the last restart, and so never will be. */
     private long unprovenNanos;
 
-    /** Whether the last restart was a change of leader. An idle leader then records its time, as another may follow. */
+    /**
+     * Whether the last restart was a change of leader. An idle leader then records its time, because another change may
+     * follow.
+     */
     private boolean hasLeaderChanged;
 
     // Of the current entry.
@@ -80,7 +85,10 @@ public final class LeaseClock {
         appliedAtNanos = local.leaseNanos();
     }
 
-    /** Records that a call has set a lease timer. Without a stamp, its beginning is unknown, so a restart must follow. */
+    /**
+     * Records that a call has set a lease timer. If the entry has no stamp, the beginning of the lease is unknown, so a
+     * restart must follow.
+     */
     void leaseBegan() {
         if (!isStamped) {
             leadership = NO_LEADERSHIP;

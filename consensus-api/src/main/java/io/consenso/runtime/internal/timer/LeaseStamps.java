@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the stamps with which a leader advances the {@link LeaseClock}. Loop lane only. */
-public final class LeaseStamps {
+final class LeaseStamps {
     private final Timers timers;
     private final LeaseClock clock;
     private final RandomGenerator random;
@@ -17,14 +17,15 @@ public final class LeaseStamps {
 
     private long originNanos;
 
-    public LeaseStamps(Timers timers, LeaseClock clock, RandomGenerator random) {
+    LeaseStamps(Timers timers, LeaseClock clock, RandomGenerator random) {
         this.timers = timers;
         this.clock = clock;
         this.random = random;
     }
 
     /** Returns the stamp for an entry, or null if the group has no lease timers. */
-    public @Nullable LeaseStamp next() {
+    @Nullable
+    LeaseStamp next() {
         if (!timers.hasLeases()) {
             return null;
         }
@@ -40,11 +41,11 @@ public final class LeaseStamps {
     }
 
     /** Returns whether the leases stand still until a stamp of this leader is applied. */
-    public boolean isAwaited() {
+    boolean isAwaited() {
         return timers.hasLeases() && (leadership == 0 || clock.leadership() != leadership);
     }
 
-    public void leaderChanged() {
+    void leaderChanged() {
         leadership = 0;
     }
 }

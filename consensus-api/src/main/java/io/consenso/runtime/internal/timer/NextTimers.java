@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first timers of one kind that are on disk, in the heap. Each entry asks for the first one, and a read of the disk
- * would have to pass those that have fired. Apply lane only.
+ * Caches the earliest timers of one kind that are on disk. Each log entry asks for the first timer, and a read of the
+ * disk would have to skip the deleted rows of the timers that have fired. Apply lane only.
  */
 final class NextTimers {
     private static final int READ_COUNT = 128;

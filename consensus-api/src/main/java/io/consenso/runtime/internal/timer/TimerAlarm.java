@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Wakes the loop when a timer of the group is due, also while the group sleeps. A leader then appends an entry, whose time
  * lets the timer fire. Apply lane only, unless a method says otherwise.
  */
-public final class TimerAlarm implements ClockRounds.Alarm {
+final class TimerAlarm implements ClockRounds.Alarm {
     /** The leader may be unable to append now. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -25,7 +25,7 @@ public final class TimerAlarm implements ClockRounds.Alarm {
     private final Runnable wake;
     private volatile long dueMillis = Long.MAX_VALUE;
     private volatile long leaseDueNanos = Long.MAX_VALUE;
-    private volatile boolean isRinging;
+    private volatile boolean wasDue;
     private long armedAtNanos = Long.MAX_VALUE;
 
     TimerAlarm(Host host, GroupClock clock, LeaseTime leaseTime, Host.Lane lane, Runnable wake) {
@@ -60,7 +60,7 @@ public final class TimerAlarm implements ClockRounds.Alarm {
         check();
     }
 
-    /** Follows a new correction of the wall clock. Any thread. */
+    /** Sets the alarm again after a new correction of the wall clock. Any thread. */
     @Override
     public void clockDecided() {
         if (dueMillis != Long.MAX_VALUE) {
@@ -89,8 +89,8 @@ public final class TimerAlarm implements ClockRounds.Alarm {
 
     private void check() {
         long untilDue = waitNanos();
-        if (isRinging != (untilDue == 0)) {
-            isRinging = untilDue == 0;
+        if (wasDue != (untilDue == 0)) {
+            wasDue = untilDue == 0;
         }
         if (untilDue == Long.MAX_VALUE) {
             return;
@@ -113,7 +113,7 @@ public final class TimerAlarm implements ClockRounds.Alarm {
     }
 
     /** Returns whether a timer was due when the apply lane last looked. Any thread. */
-    boolean isRinging() {
-        return isRinging;
+    boolean wasDue() {
+        return wasDue;
     }
 }

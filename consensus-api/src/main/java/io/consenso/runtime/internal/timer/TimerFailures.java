@@ -31,7 +31,7 @@ public final class TimerFailures {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply lane writes
-    public void add(Timer timer, long index, Exception thrown) {
+    void add(Timer timer, long index, Exception thrown) {
         count++;
         if (lines == 0) {
             lane.after(PERIOD_NANOS, () -> {

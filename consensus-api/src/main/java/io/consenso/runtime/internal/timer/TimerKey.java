@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The place of a timer in the order of firing, and the key of its row: the kind in one byte, then {@code due} with its sign
- * inverted and {@code number} in eight each. The value has the name after its length in four bytes, and the command.
- * That of a lease begins with its length and its restart limit, in eight each.
+ * The place of a timer in the order of firing, and the key of its row: the kind in one byte, then {@code due} with its
+ * sign inverted and {@code number} in eight each. The value has the name after its length in four bytes, and the
+ * command. The value of a lease begins with its duration and its restart limit, in eight bytes each.
  */
 record TimerKey(Timer.Kind kind, long due, long number) implements Comparable<TimerKey> {
     private static final int BYTES = 1 + 2 * Long.BYTES;

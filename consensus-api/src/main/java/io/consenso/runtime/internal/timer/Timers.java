@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * Decides which timers of a group fire in an entry. That depends only on the log. Apply lane only, unless a method says
  * otherwise.
  *
- * <p>A restart of the {@link LeaseClock} touches no timer. A lease from before it moves to its new end when its former
- * end is reached.
+ * <p>A restart of the {@link LeaseClock} touches no timer. A lease from before the restart moves to its new end when
+ * its former end is reached.
  */
 public final class Timers {
-    /** For each kind. Leases that move count, too. */
+    /** How many timers of each kind fire in one entry. A lease that only moves to a later end counts too. */
     private static final int PER_ENTRY_MAX = 1_000;
 
     private static final int PAGE_COUNT_MAX = 256;
@@ -62,7 +62,10 @@ public final class Timers {
         return create(name, Kind.LOG_TIME, atMillis, 0, 0, command);
     }
 
-    /** Does the same for a lease that begins in the current entry. Call {@link #leaseBegan} if the call returns. */
+    /**
+     * Returns a lease timer for {@link #put} that begins in the current entry. Call {@link #leaseBegan} if the call
+     * returns.
+     */
     public Timer createLease(String name, long leaseMillis, Bytes command) {
         long leaseNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, leaseMillis));
         long due = LeaseClock.plus(leases.nanos(), leaseNanos);
@@ -131,8 +134,12 @@ public final class Timers {
         leasesLeft = PER_ENTRY_MAX;
     }
 
-    /** Removes and returns the next timer that fires in this entry. One that the entry has set waits for the next. */
-    public @Nullable Timer pollDue(long timeMillis) {
+    /**
+     * Removes and returns the next timer that fires in this entry. A timer that this entry has set waits for the next
+     * entry.
+     */
+    @Nullable
+    Timer pollDue(long timeMillis) {
         Timer first = timersLeft > 0 ? set.first(Kind.LOG_TIME) : null;
         if (first != null && first.due() <= timeMillis && first.number() < numberLimit) {
             timersLeft--;

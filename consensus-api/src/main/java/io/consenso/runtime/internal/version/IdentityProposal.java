@@ -12,11 +12,11 @@ import java.util.Optional;
  * Decides on the leader when the log needs an entry with the identity of the group: once to give the group its id, and
  * once at the beginning of each history. Loop lane only.
  */
-public final class IdentityProposal {
+final class IdentityProposal {
     private final ReplicaContext context;
     private boolean isProposed;
 
-    public IdentityProposal(ReplicaContext context) {
+    IdentityProposal(ReplicaContext context) {
         this.context = context;
     }
 
@@ -25,7 +25,7 @@ public final class IdentityProposal {
      *
      * @param logged the identity at the applied position
      */
-    public boolean isUrgent(GroupIdentity logged) {
+    boolean isUrgent(GroupIdentity logged) {
         return !isProposed
                 && logged.historyId() != context.identity().get().orElse(logged).historyId()
                 && Format.IDENTITY.isPartOf(context.version());
@@ -36,7 +36,7 @@ public final class IdentityProposal {
      *
      * @param group the version that the group has, or gets with this entry
      */
-    public Optional<GroupIdentity> next(GroupIdentity logged, Version group) {
+    Optional<GroupIdentity> next(GroupIdentity logged, Version group) {
         if (isProposed
                 || !Format.IDENTITY.isWritten(context.options(), group)
                 || (logged.groupId() != 0 && !isUrgent(logged))) {
@@ -50,7 +50,7 @@ public final class IdentityProposal {
     }
 
     /** Allows the proposal to be repeated, because it may be lost. A second entry has no effect. */
-    public void mayBeLost() {
+    void mayBeLost() {
         isProposed = false;
     }
 }

@@ -37,7 +37,7 @@ public final class VersionAgreement {
 
     private boolean isRefused;
 
-    /** The peers whose build has replayed their log, and is in no dispute. */
+    /** The peers whose build has replayed their log, without a suspected divergence. */
     private final Set<PeerId> fit = new HashSet<>();
 
     private boolean awaitsReplay;
@@ -57,7 +57,7 @@ public final class VersionAgreement {
     }
 
     /** Records the version that a peer has reported. */
-    public void heard(PeerId peer, Version version) {
+    void heard(PeerId peer, Version version) {
         if (!version.equals(supported.put(peer, version))) {
             fit.remove(peer);
         }
@@ -67,13 +67,13 @@ public final class VersionAgreement {
     }
 
     /** Forgets the reports from the founding. */
-    public void endFounding() {
+    void endFounding() {
         isFounding = false;
         ofFounders.clear();
     }
 
     /** Records whether a peer can take part. Call it after {@link #heard}. */
-    public void heardFit(PeerId peer, boolean isFit) {
+    void heardFit(PeerId peer, boolean isFit) {
         if (isFit) {
             fit.add(peer);
         } else {
@@ -82,7 +82,7 @@ public final class VersionAgreement {
     }
 
     /** Returns whether the last call of {@link #next} has held a version back for a member that cannot take part yet. */
-    public boolean awaitsReplay() {
+    boolean awaitsReplay() {
         return awaitsReplay;
     }
 
@@ -101,13 +101,13 @@ public final class VersionAgreement {
     }
 
     /** Forgets what a peer has reported, because it may return with another build. */
-    public void disconnected(PeerId peer) {
+    void disconnected(PeerId peer) {
         supported.remove(peer);
         fit.remove(peer);
     }
 
     /** Forgets everything. What a replica has heard before it leads can be old. */
-    public void leaderChanged() {
+    void leaderChanged() {
         forgetReports();
         proposed = Version.FIRST;
         joining.clear();
@@ -118,8 +118,11 @@ public final class VersionAgreement {
         added.forEach(peer -> joining.put(peer, current.index()));
     }
 
-    /** Allows the last proposal to be repeated, because the engine has refused proposals, perhaps this one. */
-    public void refused() {
+    /**
+     * Allows the last proposal to be repeated, because the engine has refused proposals, perhaps including that of the
+     * version.
+     */
+    void refused() {
         isRefused = true;
     }
 
@@ -129,7 +132,7 @@ public final class VersionAgreement {
      *
      * @param group the version of the group at the applied position
      */
-    public Optional<Version> next(Version group, Membership membership) {
+    Optional<Version> next(Version group, Membership membership) {
         awaitsReplay = false;
         Version reached = isRefused ? group : group.union(proposed);
         if (reached.includes(own)) {

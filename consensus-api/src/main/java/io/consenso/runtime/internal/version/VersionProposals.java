@@ -35,12 +35,12 @@ public final class VersionProposals extends LoopTask {
     private final Holds.Hold newHistory;
 
     /** Whether the last run of this leader has proposed all that is due. */
-    private boolean isConsulted;
+    private boolean isUpToDate;
 
     /**
      * Creates the task.
      *
-     * @param mayRaise false while a new version would hide a difference, and end the way back to the former build
+     * @param mayRaise false while a new version would hide a divergence, and prevent a downgrade to the former build
      */
     public VersionProposals(
             ReplicaLoop<?> loop,
@@ -64,7 +64,7 @@ public final class VersionProposals extends LoopTask {
         }
         boolean isStored = stored.version().includes(apply.version())
                 && stored.groupId() == loop.context().identity().groupId();
-        return isStored && (!loop.isLeader() || isConsulted) ? State.IDLE : State.WATCHING;
+        return isStored && (!loop.isLeader() || isUpToDate) ? State.IDLE : State.WATCHING;
     }
 
     @Override
@@ -76,9 +76,9 @@ public final class VersionProposals extends LoopTask {
     protected void beforeProposals(long nowNanos) {
         boolean knowsVersion = apply.hasAppliedInheritedLog();
         boolean isUrgent = loop.isLeader() && identity.isUrgent(apply.identity());
-        isConsulted = loop.mayPropose() && knowsVersion && (isUrgent || !isChangingMembers.getAsBoolean());
-        newHistory.set(isUrgent && !isConsulted);
-        if (isConsulted) {
+        isUpToDate = loop.mayPropose() && knowsVersion && (isUrgent || !isChangingMembers.getAsBoolean());
+        newHistory.set(isUrgent && !isUpToDate);
+        if (isUpToDate) {
             proposeIfDue();
         }
     }
@@ -105,7 +105,7 @@ public final class VersionProposals extends LoopTask {
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
         if (!progress.refused().isEmpty()) {
-            isConsulted = false;
+            isUpToDate = false;
             versions.refused();
             identity.mayBeLost();
         }
@@ -129,7 +129,7 @@ public final class VersionProposals extends LoopTask {
 
     @Override
     protected void onLeader(Progress before, Progress after) {
-        isConsulted = false;
+        isUpToDate = false;
         versions.leaderChanged();
         if (apply.appliedIndex() > 0) {
             versions.endFounding();

@@ -218,7 +218,7 @@ class AutopilotFoundingTest extends PilotedTest {
 
     private static boolean isOfMember(Bytes introduction) {
         try {
-            return Hello.parse(n(1), Envelope.parse(introduction)).said().getMember();
+            return Hello.parse(n(1), Envelope.parse(introduction)).header().getMember();
         } catch (MalformedFrameException e) {
             throw new AssertionError(e);
         }

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /**
  * Lets the leader log the storage ids that the members lack: that of a founder without which the group was formed, and
- * the result of an {@link StorageIdUpgrade}. Loop lane only.
+ * the result of a {@link StorageIdUpgrade}. Loop lane only.
  *
  * <p>One entry is sufficient. It only adds votes, and a quorum keeps its size, so old and new quorums overlap. No entry
  * changes an id.
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * such a late founder help to commit only after it has stored that it counts. Otherwise it could hold the only other
  * copy of a command, and never be able to vote.
  */
-public final class StorageNaming {
+final class StorageIdProposal {
     private final PeerStorages peers;
     private final JoinHandshake joinHandshake;
     private final StorageIdUpgrade idUpgrade;
@@ -46,7 +46,7 @@ public final class StorageNaming {
 
     private boolean isIdle = true;
 
-    public StorageNaming(
+    StorageIdProposal(
             PeerStorages peers, GroupFormation formation, VersionAgreement versions, Supplier<Version> version) {
         this.peers = peers;
         joinHandshake = formation.joinHandshake();
@@ -56,7 +56,7 @@ public final class StorageNaming {
     }
 
     /** Invites a late founder, and records its answer. */
-    public void onHello(Hello hello, Progress progress) {
+    void onHello(Hello hello, Progress progress) {
         PeerId from = hello.from();
         boolean isLate = idUpgrade.isOpen() ? idUpgrade.awaitsEntryOf(hello) : lacksId(from);
         if (progress.role() != Role.LEADER || !isLate) {
@@ -82,19 +82,19 @@ public final class StorageNaming {
      *
      * @param mayChange whether the members may change now
      */
-    public void start(Engine<?> engine, Progress progress, boolean mayChange) {
+    void start(Engine<?> engine, Progress progress, boolean mayChange) {
         Membership members = progress.membership();
         boolean isLeader = progress.role() == Role.LEADER;
         late.keySet()
                 .removeIf(name -> !isLeader
                         || !lacksId(name)
                         || versions.refusal(version.get(), Set.of(name)).isPresent());
-        Optional<Membership> named = isLeader && members.change().isEmpty() ? named(members) : Optional.empty();
-        named.filter(unused -> mayChange).ifPresent(engine::changeMembership);
-        isIdle = named.isEmpty();
+        Optional<Membership> withIds = isLeader && members.change().isEmpty() ? withIds(members) : Optional.empty();
+        withIds.filter(unused -> mayChange).ifPresent(engine::changeMembership);
+        isIdle = withIds.isEmpty();
     }
 
-    private Optional<Membership> named(Membership members) {
+    private Optional<Membership> withIds(Membership members) {
         if (idUpgrade.isOpen()) {
             return idUpgrade.common().map(record -> StorageIds.added(members, record::idOf));
         }

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * The right of one runner to a consumer, within one leadership. Claims the consumer, stores its positions, and keeps the
- * runner close to the stored one. Lane of the runner only.
+ * The right of one runner to a consumer, within one leadership. Claims the consumer, stores its positions, and keeps
+ * the runner close to the stored position. Lane of the runner only.
  */
-final class ConsumerTurn {
+final class ConsumerOwnership {
     /** At most this many handled events are not stored. The next runner repeats them. */
     static final int UNSTORED_MAX = 256;
 
@@ -36,7 +36,7 @@ final class ConsumerTurn {
     }
 
     /** @param runner a random number that is not 0 */
-    ConsumerTurn(String name, long leadership, long runner, Consumers consumers, Host.Lane lane) {
+    ConsumerOwnership(String name, long leadership, long runner, Consumers consumers, Host.Lane lane) {
         this.name = name;
         this.leadership = leadership;
         this.runner = runner;
@@ -44,7 +44,7 @@ final class ConsumerTurn {
         this.lane = lane;
     }
 
-    /** Follows the leadership and the stored consumer. Call it before each step of the runner. */
+    /** Updates the stage from the leadership and the stored consumer. Call it before each step of the runner. */
     void update() {
         ConsumerPositions.Stored stored = consumers.positions().get(name);
         if (stage == Stage.OVER || leadership != consumers.leadership()) {
@@ -75,8 +75,9 @@ final class ConsumerTurn {
     }
 
     /**
-     * Returns whether the group has stored where the consumer begins, and proposes that otherwise. Until then it must handle no
-     * event: the next runner would take it for new, and begin behind a gap without reporting it.
+     * Returns whether the group has stored where the consumer begins, and proposes that otherwise. Until then the
+     * runner must handle no event: the next runner would take the consumer for new, and begin behind a gap without
+     * reporting it.
      *
      * @param index the entry of the next event
      */
@@ -93,7 +94,7 @@ final class ConsumerTurn {
     /** Stores that the events before this place are handled. */
     void handled(Place place) {
         unstored.add(place);
-        // The handler may have returned long after the turn.
+        // The handler may have returned long after this replica has stopped leading.
         if (leadership == consumers.leadership()) {
             propose(++handledCount % (UNSTORED_MAX / 2) == 0);
         }
@@ -122,7 +123,7 @@ final class ConsumerTurn {
         }
     }
 
-    /** Returns a number that rises with each change of this turn that is applied. */
+    /** Returns a number that rises with each change of this runner that is applied. */
     private long storedCount() {
         return stage == Stage.CLAIMING ? -1 : handledCount - unstored.size();
     }

@@ -16,28 +16,28 @@ import java.util.concurrent.ConcurrentHashMap;
  * keep the state machine busy with answers that are dropped. So a client whose last answer found no room must have room
  * for that length before its next query runs. A few such queries run anyway, because their answers may be shorter.
  */
-final class AnswerRoom {
+final class AnswerBackpressure {
     /** Shorter answers are sent without asking the transport for room. */
     private static final int SHORT_BYTES_MAX = 1 << 10;
 
-    /** An answer can be refused after its client is forgotten, so their number needs a limit. */
+    /** An answer can be refused after its client is forgotten, so the number of remembered clients needs a limit. */
     private static final int CLIENTS_MAX = 16_384;
 
     private static final int HEADER_BYTES = 256;
-    private static final long TRIAL_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long PROBE_NANOS = Duration.ofMillis(20).toNanos();
 
     private final ReplicaContext context;
     private final Map<PeerId, Integer> refusedBytes = new ConcurrentHashMap<>();
 
-    private volatile long trialAtNanos = Long.MIN_VALUE;
+    private volatile long probeAtNanos = Long.MIN_VALUE;
 
     /** Ends a query without its answer. */
-    static final class Missing extends RuntimeException {
+    static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private final boolean isOverloaded;
 
-        private Missing(boolean isOverloaded) {
+        private Refused(boolean isOverloaded) {
             super(null, null, false, false);
             this.isOverloaded = isOverloaded;
         }
@@ -48,7 +48,7 @@ final class AnswerRoom {
         }
     }
 
-    AnswerRoom(ReplicaContext context) {
+    AnswerBackpressure(ReplicaContext context) {
         this.context = context;
     }
 
@@ -56,27 +56,27 @@ final class AnswerRoom {
         return bytes <= SHORT_BYTES_MAX || context.transport().hasRoom(client, (long) bytes + HEADER_BYTES);
     }
 
-    /** Throws {@link Missing} if the next query of this client should not run. */
+    /** Throws {@link Refused} if the next query of this client should not run. */
     void requireForQuery(PeerId client) {
         Integer expected = refusedBytes.get(client);
         if (expected == null || hasRoom(client, expected)) {
             return;
         }
         long now = context.host().nanoTime();
-        if (now < trialAtNanos) {
-            throw missing(expected);
+        if (now < probeAtNanos) {
+            throw refused(expected);
         }
-        trialAtNanos = now + TRIAL_NANOS;
+        probeAtNanos = now + PROBE_NANOS;
     }
 
-    /** Throws {@link Missing} if this answer cannot be sent. */
+    /** Throws {@link Refused} if this answer cannot be sent. */
     void requireForAnswer(PeerId client, int bytes) {
         if (!hasRoom(client, bytes)) {
             if (refusedBytes.size() >= CLIENTS_MAX) {
                 refusedBytes.clear();
             }
             refusedBytes.put(client, bytes);
-            throw missing(bytes);
+            throw refused(bytes);
         }
         refusedBytes.remove(client);
     }
@@ -85,9 +85,9 @@ final class AnswerRoom {
         refusedBytes.remove(client);
     }
 
-    private Missing missing(int bytes) {
+    private Refused refused(int bytes) {
         MemoryBudget budget = context.node().budget();
         MemoryBudget.Use use = MemoryBudget.Use.CLIENT_OUTPUT;
-        return new Missing(budget.usedBytes(use) + bytes > budget.bytesMax(use) / 2);
+        return new Refused(budget.usedBytes(use) + bytes > budget.bytesMax(use) / 2);
     }
 }
