@@ -17,6 +17,7 @@ import java.lang.ref.WeakReference;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +62,13 @@ final class BorrowedParts {
         Loan loan = new Loan(join(store, group), group);
         try {
             Replica replica = start.on(Node.borrowing(
-                    NodeResources.of(addresses(peer, carrier), store, host, loan.users.log(), loan.users.budget()),
+                    new NodeResources(
+                            addresses(peer, carrier),
+                            store,
+                            host,
+                            loan.users.log(),
+                            loan.users.budget(),
+                            OptionalLong.empty()),
                     loan::end));
             loan.users.started().put(group, replica);
             return replica;

@@ -104,7 +104,7 @@ public final class Node implements AutoCloseable {
             PeerId self = transport.self();
             Storage opened = storage.open(self);
             LogLane log = new LogLane(opened, host);
-            NodeResources resources = NodeResources.of(
+            NodeResources resources = new NodeResources(
                     new AddressBook(self, transport), opened, host, log, budget, options.snapshotBytesPerSecond());
             Node node = new Node(resources, false, () -> {
                 try (opened) {

@@ -11,11 +11,7 @@ import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.membership.LongIds;
-import io.consenso.runtime.internal.node.Callbacks;
-import io.consenso.runtime.internal.node.HealthProblems;
-import io.consenso.runtime.internal.node.KnownIdentity;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
@@ -96,24 +92,14 @@ final class ReplicaSettings {
     }
 
     private ReplicaContext context(Node node, GroupSetup<?> setup) {
-        ReplicaHost host = new ReplicaHost(node.resources().host());
-        Callbacks callbacks = new Callbacks(group + "/" + node.self(), host, listeners);
-        Version version = setup.kind().supported(options);
-        return new ReplicaContext(
-                node.resources(),
-                group,
-                host,
-                options,
-                version,
-                formWithout,
-                replaceLostStorage,
+        var implied = new ReplicaContext.ImpliedOptions(
                 options.hasDefaultTrailing(),
                 options.defaultRetentionBytes(),
                 options.countsOnSeals(),
-                options.postponesSnapshots(),
-                callbacks,
-                new KnownIdentity(),
-                new HealthProblems(host));
+                options.postponesSnapshots());
+        Version version = setup.kind().supported(options);
+        return new ReplicaContext(
+                node.resources(), group, options, implied, version, formWithout, replaceLostStorage, listeners);
     }
 
     private static void requireMajority(Membership membership, Set<PeerId> missing) {

@@ -12,52 +12,85 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * What the replicas of one node share.
- *
- * @param cachedBytes the size of the log entries that all groups keep in memory
- * @param awakeGroups the number of replicas that do not sleep
- * @param waitingLeaders the number of leaders with slow clocks that wait for a commit
- * @param snapshotBandwidth the limit for the snapshots that all groups send, if there is one
- */
-public record NodeResources(
-        AddressBook addresses,
-        Storage storage,
-        Host host,
-        LogLane log,
-        MemoryBudget budget,
-        ClientMemory clientMemory,
-        OptionMemory optionMemory,
-        AtomicLong cachedBytes,
-        AtomicInteger awakeGroups,
-        AtomicInteger waitingLeaders,
-        Optional<SharedBandwidth> snapshotBandwidth) {
-    public static NodeResources of(
-            AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget) {
-        return of(addresses, storage, host, log, budget, OptionalLong.empty());
-    }
+/** What the replicas of one node share. */
+public final class NodeResources {
+    private final AddressBook addresses;
+    private final Storage storage;
+    private final Host host;
+    private final LogLane log;
+    private final MemoryBudget budget;
+    private final ClientMemory clientMemory;
+    private final OptionMemory optionMemory;
+    private final AtomicLong cachedBytes = new AtomicLong();
+    private final AtomicInteger awakeGroups = new AtomicInteger();
+    private final AtomicInteger waitingLeaders = new AtomicInteger();
+    private final Optional<SharedBandwidth> snapshotBandwidth;
 
-    public static NodeResources of(
+    public NodeResources(
             AddressBook addresses,
             Storage storage,
             Host host,
             LogLane log,
             MemoryBudget budget,
             OptionalLong snapshotBytesPerSecond) {
-        return new NodeResources(
-                addresses,
-                storage,
-                host,
-                log,
-                budget,
-                new ClientMemory(budget),
-                new OptionMemory(budget),
-                new AtomicLong(),
-                new AtomicInteger(),
-                new AtomicInteger(),
-                snapshotBytesPerSecond.isPresent()
-                        ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
-                        : Optional.empty());
+        this.addresses = addresses;
+        this.storage = storage;
+        this.host = host;
+        this.log = log;
+        this.budget = budget;
+        clientMemory = new ClientMemory(budget);
+        optionMemory = new OptionMemory(budget);
+        snapshotBandwidth = snapshotBytesPerSecond.isPresent()
+                ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
+                : Optional.empty();
+    }
+
+    public AddressBook addresses() {
+        return addresses;
+    }
+
+    public Storage storage() {
+        return storage;
+    }
+
+    public Host host() {
+        return host;
+    }
+
+    public LogLane log() {
+        return log;
+    }
+
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    public ClientMemory clientMemory() {
+        return clientMemory;
+    }
+
+    public OptionMemory optionMemory() {
+        return optionMemory;
+    }
+
+    /** Returns the size of the log entries that all groups keep in memory. */
+    public AtomicLong cachedBytes() {
+        return cachedBytes;
+    }
+
+    /** Returns the number of replicas that do not sleep. */
+    public AtomicInteger awakeGroups() {
+        return awakeGroups;
+    }
+
+    /** Returns the number of leaders with slow clocks that wait for a commit. */
+    public AtomicInteger waitingLeaders() {
+        return waitingLeaders;
+    }
+
+    /** Returns the limit for the snapshots that all groups send, if there is one. */
+    public Optional<SharedBandwidth> snapshotBandwidth() {
+        return snapshotBandwidth;
     }
 
     public PeerId self() {

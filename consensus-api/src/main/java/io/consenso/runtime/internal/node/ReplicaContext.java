@@ -5,42 +5,127 @@ package io.consenso.runtime.internal.node;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.Version;
+import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/**
- * What all parts of a replica share.
- *
- * @param version the version that this replica supports
- * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
- * @param defaultRetentionBytes the limit of the events on disk, if it has set no retention
- * @param countsOnSeals whether it has chosen when replies are sealed, and so promises that they are deterministic
- * @param postponesSnapshots whether it may rely on its log alone, as long as it has no snapshot
- */
-public record ReplicaContext(
-        NodeResources node,
-        String group,
-        ReplicaHost host,
-        ReplicaOptions options,
-        Version version,
-        Set<PeerId> formWithout,
-        boolean replaceLostStorage,
-        boolean hasDefaultTrailing,
-        OptionalLong defaultRetentionBytes,
-        boolean countsOnSeals,
-        boolean postponesSnapshots,
-        Callbacks callbacks,
-        KnownIdentity identity,
-        HealthProblems problems) {
+/** What all parts of a replica share. */
+public final class ReplicaContext {
     /** A leader that stops waits at most this long until another replica leads. */
     public static final long HAND_OVER_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
     /** A write or a call of the state machine hangs if it takes longer. */
     public static final long HANGING_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final NodeResources node;
+    private final String group;
+    private final ReplicaHost host;
+    private final ReplicaOptions options;
+    private final ImpliedOptions implied;
+    private final Version version;
+    private final Set<PeerId> formWithout;
+    private final boolean replaceLostStorage;
+    private final Callbacks callbacks;
+    private final KnownIdentity identity = new KnownIdentity();
+    private final HealthProblems problems;
+
+    /**
+     * What follows from which options the application has set. The public methods of {@link ReplicaOptions} do not
+     * distinguish a default from a value that was set.
+     *
+     * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
+     * @param defaultRetentionBytes the limit of the events on disk, if the application has set no retention
+     * @param countsOnSeals whether it has chosen when replies are sealed, and so promises that they are deterministic
+     * @param postponesSnapshots whether it may rely on its log alone, as long as it has no snapshot
+     */
+    public record ImpliedOptions(
+            boolean hasDefaultTrailing,
+            OptionalLong defaultRetentionBytes,
+            boolean countsOnSeals,
+            boolean postponesSnapshots) {}
+
+    public ReplicaContext(
+            NodeResources node,
+            String group,
+            ReplicaOptions options,
+            ImpliedOptions implied,
+            Version version,
+            Set<PeerId> formWithout,
+            boolean replaceLostStorage,
+            List<ReplicaListener> listeners) {
+        this.node = node;
+        this.group = group;
+        this.options = options;
+        this.implied = implied;
+        this.version = version;
+        this.formWithout = formWithout;
+        this.replaceLostStorage = replaceLostStorage;
+        host = new ReplicaHost(node.host());
+        callbacks = new Callbacks(name(), host, listeners);
+        problems = new HealthProblems(host);
+    }
+
+    public NodeResources node() {
+        return node;
+    }
+
+    public String group() {
+        return group;
+    }
+
+    public ReplicaHost host() {
+        return host;
+    }
+
+    public ReplicaOptions options() {
+        return options;
+    }
+
+    /** Returns the version that this replica supports. */
+    public Version version() {
+        return version;
+    }
+
+    public Set<PeerId> formWithout() {
+        return formWithout;
+    }
+
+    public boolean replaceLostStorage() {
+        return replaceLostStorage;
+    }
+
+    public Callbacks callbacks() {
+        return callbacks;
+    }
+
+    public KnownIdentity identity() {
+        return identity;
+    }
+
+    public HealthProblems problems() {
+        return problems;
+    }
+
+    public boolean hasDefaultTrailing() {
+        return implied.hasDefaultTrailing();
+    }
+
+    public OptionalLong defaultRetentionBytes() {
+        return implied.defaultRetentionBytes();
+    }
+
+    public boolean countsOnSeals() {
+        return implied.countsOnSeals();
+    }
+
+    public boolean postponesSnapshots() {
+        return implied.postponesSnapshots();
+    }
 
     public static ConsensusException.Halted closedFault() {
         return new ConsensusException.Halted("this replica has stopped");
