@@ -242,16 +242,15 @@ public final class Outcomes implements StatePart {
         return guard.mayServe() && !preview.refutes(appliedIndex);
     }
 
-    /**
-     * Returns whether the state at this index may be captured. Not during a replay, which ends with the seal of its last
-     * outcome, and not in a dispute, because this may be the build that must go back. A requested snapshot waits only
-     * for committed entries, because a repair may need it before anything can commit.
-     */
-    public boolean allowSnapshot(long index, long commitIndex, boolean isRequested) {
+    /** Returns whether the state at this index may be wrong. A replay ends only with the seal of its last outcome. */
+    public boolean isSuspect(long index, long commitIndex) {
         boolean isReplaying = hasSeals && index < Math.min(commitIndex, replay.lastIndex());
-        return !isReplaying
-                && mayShow(index)
-                && (isRequested ? guard.mayTakeSnapshot() : guard.isUndisputed() && !seals.hasUnsealedReplay());
+        return isReplaying || !mayShow(index) || !guard.mayTakeSnapshot();
+    }
+
+    /** Returns whether replicas differ or replayed outcomes have no seal, so that this build may have to go back. */
+    public boolean isUnconfirmed() {
+        return !guard.isUndisputed() || seals.hasUnsealedReplay();
     }
 
     /** Returns whether a seal may still refute the state that the replica had at this index. */

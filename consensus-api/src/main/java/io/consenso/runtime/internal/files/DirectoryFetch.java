@@ -190,7 +190,7 @@ public final class DirectoryFetch implements Writing {
         }
         try {
             FileReading.requireLength(fetched, file);
-            if (store.isDoubtful() && StateFiles.isSameFile(fetched, own)) {
+            if (store.needsVerification() && StateFiles.isSameFile(fetched, own)) {
                 FileReading.verify(fetched, file, OutputStream.nullOutputStream());
             }
             return true;

@@ -132,7 +132,7 @@ public final class DirectoryStore implements SnapshotStore {
     }
 
     /** Returns whether the stored files must be verified before a fetch uses them. */
-    boolean isDoubtful() {
+    boolean needsVerification() {
         return !isCertain || damage.cause().isPresent();
     }
 

@@ -36,9 +36,9 @@ public final class FileCheck {
     private static final long STEP_BYTES = 1 << 20;
     private static final int PAUSE_PER_READ = 99;
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(10).toNanos();
-    private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final long LARGE_LOOK_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long LOOK_NANOS_MAX = Duration.ofMinutes(10).toNanos();
+    private static final long INSPECTION_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long LARGE_INSPECTION_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long INSPECTION_NANOS_MAX = Duration.ofMinutes(10).toNanos();
     private static final long UNUSED_BYTES_MIN = 16 << 20;
 
     private final DirectoryStore store;
@@ -47,9 +47,9 @@ public final class FileCheck {
     private final Events events;
     private final long intervalNanos;
     private Future<?> replacing = CompletableFuture.completedFuture(null);
-    private long lookNanos = LOOK_NANOS;
+    private long inspectionNanos = INSPECTION_NANOS;
 
-    /** The files that kept unused space at the last look. */
+    /** The files that kept unused space at the last inspection. */
     private List<ListedFile> wasteful = List.of();
 
     /** The files of this pass that are still to be read. */
@@ -76,7 +76,7 @@ public final class FileCheck {
 
     public void start() {
         store.damage().onFound(() -> lane.execute(this::repair));
-        after(LOOK_NANOS, FileCheck::look);
+        after(INSPECTION_NANOS, FileCheck::inspect);
         if (intervalNanos > 0) {
             after(intervalNanos, FileCheck::beginPass);
         }
@@ -88,8 +88,8 @@ public final class FileCheck {
         lane.after(nanos, () -> Optional.ofNullable(self.get()).ifPresent(task));
     }
 
-    /** Looks less often while the snapshot stays the same although it wastes space, for example because new ones fail. */
-    private void look() {
+    /** Runs less often while the snapshot stays the same although it wastes space, for example if new ones fail. */
+    private void inspect() {
         long start = host.nanoTime();
         List<ListedFile> files = listed();
         boolean isDamaged = store.damage().cause().isPresent();
@@ -97,18 +97,20 @@ public final class FileCheck {
                 !isDamaged && files.stream().mapToLong(ListedFile::length).sum() >= UNUSED_BYTES_MIN;
         boolean isWasteful = isLarge && keepsUnusedSpace(files);
         if (isWasteful && files.equals(wasteful)) {
-            lookNanos = replacing.isDone() ? 2 * lookNanos : lookNanos;
+            inspectionNanos = replacing.isDone() ? 2 * inspectionNanos : inspectionNanos;
         } else {
-            lookNanos = isLarge ? Math.max(LARGE_LOOK_NANOS, PAUSE_PER_READ * (host.nanoTime() - start)) : LOOK_NANOS;
+            inspectionNanos = isLarge
+                    ? Math.max(LARGE_INSPECTION_NANOS, PAUSE_PER_READ * (host.nanoTime() - start))
+                    : INSPECTION_NANOS;
         }
-        lookNanos = Math.min(LOOK_NANOS_MAX, lookNanos);
+        inspectionNanos = Math.min(INSPECTION_NANOS_MAX, inspectionNanos);
         wasteful = isWasteful ? files : List.of();
         if (isDamaged) {
             repair();
         } else if (isWasteful) {
             replace();
         }
-        after(lookNanos, FileCheck::look);
+        after(inspectionNanos, FileCheck::inspect);
     }
 
     private void repair() {

@@ -118,7 +118,7 @@ public final class Repair<M> extends IdleEngine<M> {
 
     @Override
     public void receive(PeerId from, M message) {
-        search.heard(from);
+        search.addPeer(from);
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class SnapshotSearch {
     }
 
     /** Adds a peer that the damaged data may have named. */
-    void heard(PeerId peer) {
+    void addPeer(PeerId peer) {
         peers.add(peer);
     }
 

@@ -23,6 +23,7 @@ import io.consenso.runtime.internal.remote.MemberCalls;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
+import io.consenso.runtime.internal.snapshot.SnapshotPolicy;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.spi.Host;
 import io.consenso.spi.Log;
@@ -118,7 +119,6 @@ final class ReplicaAssembly {
     }
 
     private void connect(ServedReplica served) {
-
         MemberCalls members = new MemberCalls(context, served, loop);
         members.start();
         calls = Optional.of(members);
@@ -184,15 +184,13 @@ final class ReplicaAssembly {
     }
 
     private boolean mayTakeLastSnapshot(CloseWait wait) {
-        return context.options().snapshotOnClose()
-                && !(context.postponesSnapshots() && store.latest().isEmpty())
-                && !skipsLastSnapshot
-                && wait.hasTimeForSnapshot()
-                && !requests.isBatch()
-                && loop.end().fault().isEmpty()
+        boolean reliesOnLog = context.postponesSnapshots() && store.latest().isEmpty();
+        boolean canWait = !skipsLastSnapshot && wait.hasTimeForSnapshot() && !requests.isBatch();
+        boolean isHealthy = loop.end().fault().isEmpty()
                 && features.space.refusal().isEmpty()
                 && features.repairs.describe().isEmpty()
                 && store.damage().isEmpty();
+        return SnapshotPolicy.asksAtClose(context.options(), reliesOnLog, canWait, isHealthy);
     }
 
     /**

@@ -7,7 +7,6 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.divergence.DivergenceGuard;
@@ -23,7 +22,6 @@ import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.Storage.CompactionAdvice;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  * stays is longer than the snapshot, so a member that lacks more catches up sooner with the snapshot anyway.
  */
 final class Compaction {
-    private static final ReplicaOptions DEFAULTS = ReplicaOptions.defaults();
-
     private final ReplicaContext context;
     private final LogView log;
     private final Snapshots snapshots;
@@ -48,13 +44,12 @@ final class Compaction {
     private final LongSupplier commitIndex;
     private @Nullable Taken asked;
 
-    /**
-     * A snapshot that this replica has taken.
-     *
-     * @param isEarly whether only an advice of the storage has caused it
-     * @param compactTo returns the last entry that may go, if no member lacks an entry up to the given index
-     */
-    record Taken(SnapshotMeta meta, boolean isEarly, LongUnaryOperator compactTo) {}
+    /** A snapshot that this replica has taken, with the arguments for its retention that were known then. */
+    record Taken(SnapshotMeta meta, LogRetention kept, long bytesMax, long servedIndex) {
+        long compactTo(long replicatedIndex) {
+            return kept.compactTo(bytesMax, servedIndex, replicatedIndex);
+        }
+    }
 
     Compaction(ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard) {
         this.snapshots = snapshots;
@@ -67,32 +62,25 @@ final class Compaction {
     }
 
     /** Works out what stays before the newest snapshot. Snapshot lane, because it may read the free space of the disk. */
-    Taken describe(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
-        long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
+    Taken describe(SnapshotMeta meta, LogRetention kept) {
         long stateBytes = snapshots.store().latest().map(Stored::length).orElse(0L);
-        long bytesMax = context.hasDefaultTrailing()
-                ? kept.large()
-                        .bytesMax(
-                                stateBytes, () -> context.storage().stateDisk().availableBytes())
-                : 0;
-        return new Taken(
-                meta,
-                kept.isEarly(),
-                replicated -> Math.min(compactTo, kept.large().from(bytesMax, replicated)));
+        LongSupplier availableBytes = () -> context.storage().stateDisk().availableBytes();
+        long bytesMax = kept.bytesMax(context.hasDefaultTrailing(), stateBytes, availableBytes);
+        return new Taken(meta, kept, bytesMax, snapshots.server().servedIndex(kept.servedFrom()));
     }
 
     void snapshotTaken(Engine<?> engine, Progress progress, Taken taken) {
         boolean mayAsk = progress.role() != Role.LEADER && Format.LOG_NEEDS.isPartOf(apply.version());
-        long index = taken.compactTo().applyAsLong(mayAsk ? 0 : engine.replicatedIndex());
+        long index = taken.compactTo(mayAsk ? 0 : engine.replicatedIndex());
         asked = null;
-        if (mayAsk && index < taken.compactTo().applyAsLong(Long.MAX_VALUE)) {
+        if (mayAsk && index < taken.compactTo(Long.MAX_VALUE)) {
             asked = taken;
             LogNeed.Builder question =
                     LogNeed.newBuilder().setSnapshotIndex(taken.meta().index());
             progress.leader().ifPresent(leader -> send(leader, question));
         }
         // The advice for an early snapshot may be minutes old.
-        engine.snapshotTaken(taken.meta(), taken.isEarly() ? Math.min(index, unneeded(engine)) : index);
+        engine.snapshotTaken(taken.meta(), taken.kept().isEarly() ? Math.min(index, unneeded(engine)) : index);
     }
 
     /** Handles a question or an answer. */
@@ -104,15 +92,8 @@ final class Compaction {
             }
         } else if (taken != null && taken.meta().index() == need.getSnapshotIndex()) {
             asked = null;
-            compactLater(engine, taken.compactTo().applyAsLong(need.getReplicatedIndex()));
+            compactLater(engine, taken.compactTo(need.getReplicatedIndex()));
         }
-    }
-
-    /** Returns false if the application has chosen how much log stays, or has asked for rarer snapshots. Any thread. */
-    boolean followsAdvice() {
-        return context.hasDefaultTrailing()
-                && context.options().snapshotEntries() <= DEFAULTS.snapshotEntries()
-                && context.options().snapshotBytes() <= DEFAULTS.snapshotBytes();
     }
 
     /** Drops the advised entries, if necessary after a snapshot that is not due yet. */
@@ -125,8 +106,7 @@ final class Compaction {
         compactLater(engine, index);
         boolean isCovered =
                 newest.filter(stored -> stored.meta().index() >= index).isPresent();
-        // A snapshot pays only if it also covers the entries that are advised next.
-        if (!isCovered && index <= unneeded(engine) && reached() - index >= (log.lastIndex() - index) / 2) {
+        if (!isCovered && SnapshotPolicy.paysEarly(index, unneeded(engine), reached(), log.lastIndex())) {
             snapshots.takeEarly(index);
         }
     }
@@ -142,11 +122,8 @@ final class Compaction {
                 .ifPresent(meta -> engine.snapshotTaken(meta, Math.min(compactTo, meta.index())));
     }
 
-    /** Returns the index up to which no peer is known to need the log. In a dispute, peers get no snapshot instead. */
     private long unneeded(Engine<?> engine) {
-        return guard.isUndisputed()
-                ? Math.min(engine.replicatedIndex(), snapshots.server().servedIndex(0))
-                : 0;
+        return LogRetention.unneeded(guard.isUndisputed(), snapshots.server().servedIndex(0), engine.replicatedIndex());
     }
 
     /** A fetched snapshot after this index is not restored and installed yet. */

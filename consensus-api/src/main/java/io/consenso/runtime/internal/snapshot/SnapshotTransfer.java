@@ -10,6 +10,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Progress.Fetch;
 import io.consenso.runtime.internal.core.log.MemberKind;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.files.DirectoryFetch;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.HealthProblems;
@@ -82,26 +83,24 @@ public final class SnapshotTransfer {
      * @param holdLane runs short tasks, which a slow disk must not delay
      */
     SnapshotTransfer(
-            ReplicaContext context,
-            MemberKind kind,
+            ReplicaLoop<?> loop,
             IntactSnapshots store,
             Host.Lane lane,
             Host.Lane holdLane,
-            int chunkBytesMax,
-            Sender sender,
-            Supplier<Progress> progress,
             Consumer<Stored> onFetched,
             Consumer<Fetch> onFailed) {
+        ReplicaContext context = loop.context();
         name = context.name();
         problems = context.problems();
-        this.kind = kind;
+        kind = loop.setup().kind();
         this.store = store;
         host = context.host();
         this.lane = lane;
         this.holdLane = holdLane;
-        this.chunkBytesMax = chunkBytesMax;
-        this.sender = sender;
-        this.progress = progress;
+        long budgetBytes = FetchWindow.chunkBytesMax(context.node().budget());
+        chunkBytesMax = (int) Math.min(context.options().snapshotChunkBytes(), budgetBytes);
+        sender = loop.frames()::sendToAnyStorage;
+        progress = loop.end()::progress;
         this.onFetched = onFetched;
         this.onFailed = onFailed;
     }

@@ -62,24 +62,11 @@ public final class Snapshots {
         Host host = context.host();
         Host.Lane writing = host.lane(context.name() + "-snapshot");
         Host.Lane transferring = host.lane(context.name() + "-transfer");
-        int chunkBytesMax = (int) Math.min(
-                context.options().snapshotChunkBytes(),
-                FetchWindow.chunkBytesMax(context.node().budget()));
         DivergenceGuard guard = digests.outcomes().guard();
         Sender sender = loop.frames()::sendToAnyStorage;
         writer = new SnapshotWriter(context, store, writing, guard::mayTakeSnapshot);
         server = new SnapshotServer(context, store, transferring, sender, loop.end()::progress, this::checkpoint);
-        transfer = new SnapshotTransfer(
-                context,
-                loop.setup().kind(),
-                store,
-                writing,
-                transferring,
-                chunkBytesMax,
-                sender,
-                loop.end()::progress,
-                this::onFetched,
-                this::onFetchFailed);
+        transfer = new SnapshotTransfer(loop, store, writing, transferring, this::onFetched, this::onFetchFailed);
         fileCheck = store.directories()
                 .map(directories -> new FileCheck(directories, host, transferring, new FromFileCheck()));
         capture = new StateCapture(loop, this, digests.outcomes(), check);
@@ -201,22 +188,17 @@ public final class Snapshots {
         apply.lane().defer(() -> capture.captureLast(request));
     }
 
-    /** Follows the advice of the storage as far as {@link Compaction} allows. */
+    /** Drops the entries that the storage advises to drop, as far as {@link LogRetention} allows. */
     public void compactionAdvised(Storage.CompactionAdvice advice) {
-        if (compaction.followsAdvice()) {
+        if (LogRetention.acceptsAdvice(context.options(), context.hasDefaultTrailing())) {
             exchange.submit(() -> compaction.onAdvice(loop.engine(), advice));
         }
-    }
-
-    /** Returns whether the next snapshot should wait, because a peer is fetching the one that it would replace. */
-    boolean isFetched() {
-        return !demand.isUrgent() && server.isFetched();
     }
 
     /** Writes a captured state, and then lets the engine compact the log. */
     void write(
             SnapshotMeta meta,
-            SnapshotTrigger.Kept kept,
+            LogRetention kept,
             SnapshotHeader header,
             ReplicatedState.Snapshot state,
             List<CompletableFuture<SnapshotMeta>> waiting) {
@@ -229,7 +211,7 @@ public final class Snapshots {
                 durable -> apply.lane().execute(() -> capture.finished(durable)));
     }
 
-    private void onWritten(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
+    private void onWritten(SnapshotMeta meta, LogRetention kept) {
         Compaction.Taken taken = compaction.describe(meta, kept);
         exchange.submit(() -> compaction.snapshotTaken(loop.engine(), loop.progress(), taken));
         context.callbacks().tell(listener -> listener.onSnapshot(meta, false));

@@ -20,6 +20,10 @@ import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Decision;
+import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Extent;
+import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Fact;
+import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Reason;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
@@ -40,15 +44,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Captures the state for a snapshot when one is due or requested, and restores it from one. Apply lane only.
+ * Captures the state for a snapshot when {@link SnapshotPolicy} says so, and restores it from one. Apply lane only.
  *
- * <p>A snapshot waits for the seal of its entry, except if it is requested, overdue, or the last one of a planned stop.
- * A leader can also write one before the others have contradicted its seal. After 30 s without the seal, the captured
- * state is released, and a new snapshot begins when the seal comes.
+ * <p>A captured state usually waits for the seal of its entry. A leader can write it before the others contradict
+ * its seal. After 30 s without the seal, the state is released, and a new snapshot begins when the seal comes.
  */
 final class StateCapture implements StatePart {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.StateCapture");
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final long RECHECK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long PREPARATION_NANOS = Duration.ofMillis(250).toNanos();
 
     /** A seal can stay out until the next command: if disks are full, or the leader has started from a snapshot. */
@@ -66,7 +70,8 @@ final class StateCapture implements StatePart {
     private final CurrentEngine<?> current;
     private final Outcomes outcomes;
     private final StateCheck check;
-    private final SnapshotTrigger trigger;
+    private final SnapshotHistory history;
+    private final boolean hasFounders;
     private final Snapshots snapshots;
     private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
 
@@ -102,51 +107,45 @@ final class StateCapture implements StatePart {
         machine = apply.replication().state();
         store = snapshots.store();
         live = store.live();
-        trigger = new SnapshotTrigger(
-                context.options(), context.self(), loop.setup().founders(), host.nanoTime());
+        history = new SnapshotHistory(context.options(), host.nanoTime());
+        hasFounders = loop.setup().founders().isPresent();
+        loop.setup().founders().ifPresent(founders -> history.shiftAmong(founders, context.self()));
         watch = apply.newWatch(this::captureIfDue);
         watch.from(0, 0);
-        check.takeTurnsWith(trigger::isInProgress, () -> lane.execute(this::captureIfDue));
+        check.takeTurnsWith(history::isInProgress, () -> lane.execute(this::captureIfDue));
     }
 
     @Override
     public void afterEntry(Entry entry, EntryCodec.Batch batch, long timeMillis) {
         if (batch.isOnlySeal()) {
-            trigger.disregard(entry.index());
+            history.disregard(entry.index());
         }
     }
 
     @Override
     public void onApplied(Entry entry, long nowNanos) {
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
-            members = Optional.of(MembershipCodec.after(members(), entry.payload()));
-            trigger.onMembers(members());
+            setMembers(MembershipCodec.after(members(), entry.payload()));
         }
+    }
+
+    /** A replica without founders takes its shift from the members, which moves the limit of its log. */
+    private void setMembers(Membership applied) {
+        members = Optional.of(applied);
+        if (!hasFounders && applied.isVoter(context.self())) {
+            history.shiftAmong(applied, context.self());
+        }
+        watch.from(0, 0);
     }
 
     /** Takes a snapshot soon unless one contains this entry, and compacts the log only up to the entry. */
     void captureEarly(long index) {
-        trigger.applied(apply.appliedIndex(), apply.appliedBytes());
-        trigger.wantUpTo(index);
+        history.advised(Math.min(index, apply.appliedIndex()));
         captureIfDue();
-    }
-
-    private boolean mayCapture() {
-        boolean isOver = apply.isStopped() || (apply.isEnding() && !isLastWanted());
-        return !isOver
-                && apply.appliedIndex() > 0
-                && !check.holdsSnapshot()
-                && outcomes.allowSnapshot(
-                        apply.appliedIndex(), apply.commitIndex(), isRequested() || trigger.isOverdue());
     }
 
     private Membership members() {
         return members.orElseGet(() -> current.founders().orElseThrow());
-    }
-
-    /** Returns whether a caller, a peer or the storage waits for a snapshot. */
-    boolean isRequested() {
-        return !checkpoints.isEmpty();
     }
 
     /** Captures the state as soon as at least one entry is applied. */
@@ -165,89 +164,102 @@ final class StateCapture implements StatePart {
         captureIfDue();
     }
 
-    /** Returns whether a closing replica waits for a snapshot that has not begun. */
-    boolean isLastWanted() {
-        return last != null && last.isOpen();
+    private boolean is(Fact fact) {
+        long index = apply.appliedIndex();
+        long bytes = apply.appliedBytes();
+        return switch (fact) {
+            case REQUESTED -> !checkpoints.isEmpty();
+            case CLOSING -> last != null;
+            case LOG_LONG ->
+                index >= history.logLimit(bytes).index()
+                        || bytes >= history.logLimit(bytes).bytes();
+            case INTERVAL_OVER -> history.hasNewEntries(index) && history.isIntervalOver(host.nanoTime());
+            case ADVISED -> history.isAdvised();
+            case FAILED -> history.hasFailed();
+            case RETRY_PAUSE -> history.hasFailed() && history.pauseLeftNanos(host.nanoTime()) > 0;
+            case OVERDUE -> history.isOverdue(bytes);
+            case IN_PROGRESS -> history.isInProgress();
+            case STATE_UNAVAILABLE -> index == 0 || check.holdsSnapshot() || hasEnded();
+            case SUSPECT -> outcomes.isSuspect(index, apply.commitIndex());
+            case UNCONFIRMED -> outcomes.isUnconfirmed();
+            case SEAL_LATE -> lateIndex > 0 && outcomes.awaitsSeal(lateIndex);
+            case PEER_CATCHES_UP -> snapshots.server().isServing();
+            case PEER_FETCHES -> snapshots.server().isFetched();
+            case STORAGE_WAITS -> snapshots.demand().isUrgent();
+            case UNCHANGED -> apply.changes() <= storedChanges;
+            case LARGE -> history.isLarge();
+            case UNREADABLE_LOG -> outcomes.hasUnreadableLog();
+        };
     }
 
-    private void continueLast(LastSnapshot request) {
-        if (trigger.isInProgress()) {
-            return;
-        }
-        // A peer continues an interrupted fetch only if the snapshot stays.
-        boolean isUseful = apply.changes() > storedChanges && !trigger.isLarge() && !snapshots.isFetched();
-        // If this build is stopped because it cannot read its log, the former one must apply that log again.
-        boolean isSafe = mayCapture() && !outcomes.hasUnreadableLog();
-        if (isUseful && isSafe && request.tryClaim() && trigger.begin(true, true, host.nanoTime())) {
-            capture(apply.applied(), true);
-        }
-        if (!trigger.isInProgress()) {
-            request.end();
-        }
+    private boolean hasEnded() {
+        return apply.isStopped() || (apply.isEnding() && (last == null || !last.isOpen()));
     }
 
-    void captureIfDue() {
-        trigger.applied(apply.appliedIndex(), apply.appliedBytes());
-        if (unwritten != null && mayCapture()) {
-            writeIfSealed(isRequested() || last != null || trigger.isOverdue());
+    private void captureIfDue() {
+        if (unwritten != null && SnapshotPolicy.mayCapture(this::is)) {
+            write(SnapshotPolicy.waitsForSeal(this::is));
         } else {
             discardUnwritten();
         }
+        Reason reason = SnapshotPolicy.reason(this::is);
+        Decision decision = SnapshotPolicy.decide(reason, this::is);
         if (last != null) {
-            continueLast(last);
-        } else if (mayCapture() && !isSealLate()) {
-            long now = host.nanoTime();
-            boolean asked = !checkpoints.isEmpty();
-            if (asked || trigger.isDue(now)) {
-                captureUnlessServed(asked, now);
+            if (decision == Decision.BEGIN && last.tryClaim()) {
+                capture(reason, true);
+            }
+            if (!history.isInProgress()) {
+                last.end();
+            }
+        } else if (decision != Decision.SKIP) {
+            if (decision == Decision.BEGIN && isPrepared(host.nanoTime())) {
+                warnIfPeerMissesLog();
+                capture(reason, is(Fact.PEER_CATCHES_UP));
             }
             armInterval();
         }
-        if (unwritten != null || isRequested() || timerAtNanos == Long.MAX_VALUE) {
-            watch.from(0, 0);
-        } else {
-            trigger.aim(watch, host.nanoTime());
+        Extent next = nextDecision();
+        watch.from(next.index(), next.bytes());
+    }
+
+    /** Returns the length of the log up to which no entry can change the decision. */
+    private Extent nextDecision() {
+        if (history.isInProgress()) {
+            return unwritten == null ? Extent.ENDLESS : Extent.NONE;
         }
+        // If the timer is missing or set for a later time, the next entry must set it.
+        long now = host.nanoTime();
+        boolean isTimed = timerAtNanos <= now + history.pauseLeftNanos(now);
+        boolean isDue = SnapshotPolicy.reason(this::is) != Reason.NONE;
+        return isTimed && !isDue ? history.logLimit(apply.appliedBytes()) : Extent.NONE;
     }
 
-    private boolean isSealLate() {
-        return lateIndex > 0 && outcomes.awaitsSeal(lateIndex) && !isRequested() && !trigger.isOverdue();
-    }
-
-    private void captureUnlessServed(boolean asked, long now) {
-        boolean isServed = snapshots.server().isServing();
-        boolean mustWait = asked ? snapshots.isFetched() : isServed;
-        boolean isOverdue = trigger.isOverdue();
-        if ((!mustWait || isOverdue) && isPrepared(now) && trigger.begin(asked, isServed, now)) {
-            if (isServed && isOverdue) {
-                String text = "catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
-                        + "needs another one; if this repeats, raise catchUpBytesMax";
-                context.problems()
-                        .report(HealthProblems.Kind.PEER_MISSES_LOG, null, text, snapshots.server()::isServing);
-                LOG.warn("{}: {}", context.name(), text);
-            }
-            capture(apply.applied(), asked || isOverdue);
+    private void warnIfPeerMissesLog() {
+        if (is(Fact.PEER_CATCHES_UP) && is(Fact.OVERDUE)) {
+            String text = "catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
+                    + "needs another one; if this repeats, raise catchUpBytesMax";
+            context.problems().report(HealthProblems.Kind.PEER_MISSES_LOG, null, text, snapshots.server()::isServing);
+            LOG.warn("{}: {}", context.name(), text);
         }
     }
 
     /** Gives a state in files the time to prepare, because commands wait while it is captured. */
     private boolean isPrepared(long now) {
-        if (preparedAtNanos.isEmpty()
-                && !trigger.isInProgress()
-                && live.isPresent()
-                && live.get().prepareCapture(apply.version())) {
+        if (preparedAtNanos.isEmpty() && live.isPresent() && live.get().prepareCapture(apply.version())) {
             preparedAtNanos = OptionalLong.of(now + PREPARATION_NANOS);
             lane.after(PREPARATION_NANOS, this::captureIfDue);
         }
         return now >= preparedAtNanos.orElse(now);
     }
 
-    /** Starts the timer for the next snapshot. */
+    /** Starts the timer for the next snapshot, or for another decision if one is due but must wait. */
     private void armInterval() {
         long now = host.nanoTime();
         boolean asked = !checkpoints.isEmpty();
-        long left = asked ? SnapshotTrigger.LOOK_AGAIN_NANOS : trigger.intervalLeftNanos(now);
-        if (!(asked || trigger.isArmed()) || now + left >= timerAtNanos) {
+        long leftMin = Math.min(history.pauseNanos(), RECHECK_NANOS);
+        long left = asked ? RECHECK_NANOS : Math.max(history.pauseLeftNanos(now), leftMin);
+        boolean hasWork = history.hasFailed() || history.hasNewEntries(apply.appliedIndex());
+        if (!(asked || (hasWork && !history.isInProgress())) || now + left >= timerAtNanos) {
             return;
         }
         timerAtNanos = now + left;
@@ -272,7 +284,12 @@ final class StateCapture implements StatePart {
      * Captures the state. If that fails, for example because memory is low, the state is still valid, so the replica
      * continues.
      */
-    private void capture(LogPosition applied, boolean isNeeded) {
+    private void capture(Reason reason, boolean isServed) {
+        // First, because the snapshot is neither requested nor overdue once it has begun.
+        boolean waitsForSeal = SnapshotPolicy.waitsForSeal(this::is);
+        LogPosition applied = apply.applied();
+        Extent at = new Extent(applied.index(), apply.appliedBytes());
+        LogRetention kept = history.begin(reason, at, isServed, host.nanoTime());
         List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
         checkpoints.clear();
         preparedAtNanos = OptionalLong.empty();
@@ -284,16 +301,15 @@ final class StateCapture implements StatePart {
             header = apply.captureHeader();
             state = live.isPresent() ? live.get().capture(apply.version(), machine) : stream();
         } catch (Throwable t) {
-            trigger.failed(host.nanoTime());
+            history.failed(host.nanoTime());
             LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
             context.problems().report(HealthProblems.Kind.SNAPSHOT_FAILS, SnapshotWriter.explain(t));
             waiting.forEach(future -> callbacks.fail(future, t));
             return;
         }
         SnapshotMeta meta = new SnapshotMeta(applied.index(), applied.epoch(), members());
-        SnapshotTrigger.Kept kept = trigger.kept();
         unwritten = new Unwritten(applied.index(), state, () -> snapshots.write(meta, kept, header, state, waiting));
-        writeIfSealed(isNeeded);
+        write(waitsForSeal);
         if (unwritten != null) {
             long index = applied.index();
             after(SEAL_WAIT_NANOS, self -> self.endWait(index));
@@ -312,10 +328,9 @@ final class StateCapture implements StatePart {
         }
     }
 
-    /** A snapshot that is needed does not wait, because the seal needs a quorum and space in the log. */
-    private void writeIfSealed(boolean isNeeded) {
+    private void write(boolean waitsForSeal) {
         Unwritten next = unwritten;
-        if (next != null && (isNeeded || !outcomes.awaitsSeal(next.index()))) {
+        if (next != null && !(waitsForSeal && outcomes.awaitsSeal(next.index()))) {
             unwritten = null;
             next.write().run();
         }
@@ -326,7 +341,7 @@ final class StateCapture implements StatePart {
         Unwritten dropped = unwritten;
         if (dropped != null) {
             unwritten = null;
-            trigger.failed(host.nanoTime());
+            history.failed(host.nanoTime());
             try {
                 dropped.state().release();
             } catch (Exception e) {
@@ -339,10 +354,10 @@ final class StateCapture implements StatePart {
     void finished(Optional<SnapshotStore.Stored> durable) {
         if (durable.isPresent()) {
             storedChanges = Math.max(storedChanges, capturedChanges);
-            trigger.finished(durable.get().length(), host.nanoTime());
-            trigger.linked(store.linkedBytes(durable.get()));
+            history.finished(host.nanoTime());
+            history.setLength(durable.get().length(), store.linkedBytes(durable.get()));
         } else {
-            trigger.failed(host.nanoTime());
+            history.failed(host.nanoTime());
         }
         captureIfDue();
     }
@@ -358,13 +373,11 @@ final class StateCapture implements StatePart {
             } else {
                 restoreStream(snapshot, header, in);
             }
-            trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
-            trigger.linked(store.linkedBytes(snapshot));
+            history.restored(new Extent(snapshot.meta().index(), header.getLogBytes()), host.nanoTime());
+            history.setLength(snapshot.length(), store.linkedBytes(snapshot));
         }
         storedChanges = apply.changes();
-        watch.from(0, 0);
-        members = Optional.of(snapshot.meta().membership());
-        trigger.onMembers(members());
+        setMembers(snapshot.meta().membership());
     }
 
     private void restoreStream(SnapshotStore.Stored snapshot, SnapshotHeader header, InputStream in)

@@ -100,6 +100,38 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     @Test
+    void theIntervalCountsAgainWhenARequestHasEndedThePauseAfterAFailure() {
+        options.snapshotEvery(1 << 30, 1 << 30, Duration.ofSeconds(2));
+        PeerId leader = start(1);
+        hooks(leader).writing = () -> {
+            throw new IOException("no space left on device");
+        };
+        propose(leader, "a");
+        run(3_000);
+        hooks(leader).writing = () -> {};
+        long requested = checkpoint(leader).index();
+        run(100);
+        propose(leader, "b");
+        run(3_000);
+        assertThat(cluster.status(leader).snapshotIndex()).isGreaterThan(requested);
+    }
+
+    @Test
+    void aNewVoterShiftsItsFirstSnapshot() {
+        options.snapshotEvery(1 << 30, 400_000, NEVER);
+        prepare(4, 1);
+        PeerId added = cluster.peers().get(3);
+        cluster.voters(peer -> others(added)).joining(List.of(added));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        cluster.await(cluster.changeMembership(leader, now -> now.withVoter(added, "n4")), Duration.ofMinutes(1));
+        assertThat(cluster.status(added).snapshotIndex()).isZero();
+        // The last of four voters begins after a quarter of the interval.
+        proposeMany(leader, 11, "x".repeat(10_000));
+        run(1_000);
+        assertThat(cluster.status(added).snapshotIndex()).isPositive();
+    }
+
+    @Test
     void aSnapshotIsTakenOnRequestAndItsPositionReturned() {
         options.trailingEntries(0);
         PeerId leader = start(3);
