@@ -19,6 +19,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.testkit.RealGroup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -159,7 +160,15 @@ class RealPartitionsTest {
             addToAll(client, 6);
             stop(PeerId.of("d"));
             Partitions again = start(directory, "d");
-            assertThat(again.replicas()).hasSize(COUNT);
+            // The stored copies run at once, but serve only when the other nodes have shown that they have no later
+            // restore.
+            assertThat(Objects.requireNonNull(running.get(PeerId.of("d")))
+                            .node()
+                            .groups()
+                            .keySet())
+                    .filteredOn(group -> group.endsWith("-of-" + COUNT))
+                    .hasSize(COUNT);
+            RealGroup.await(() -> again.replicas().size() == COUNT);
             addToAll(again, 7);
             assertThat(client.placement().get().partitions())
                     .allMatch(partition -> Set.copyOf(partition.holders()).equals(wanted.keySet()));
