@@ -342,7 +342,19 @@ public final class Replica implements GroupCalls, AutoCloseable {
      * success, with the remedy. The replica may be ready meanwhile.
      */
     public Optional<String> advice() {
-        return running.advice();
+        return running.adviceWithoutHolds();
+    }
+
+    /**
+     * Returns the names of what holds commands back on this replica, such as {@code a leader} or {@code a write to the
+     * disk}. Each completes the words "commands wait for". The usual steps of a command appear only when they take more
+     * than about a second, so the list is empty in a healthy group. It is also empty once the replica has stopped.
+     *
+     * <p>The names are for operators, and may change in a later release. A replica with holds may be {@linkplain #health
+     * ready}. This call is cheap, never waits, and does not wake the group.
+     */
+    public List<String> holds() {
+        return running.holds();
     }
 
     /**

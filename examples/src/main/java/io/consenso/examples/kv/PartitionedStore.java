@@ -138,6 +138,12 @@ final class PartitionedStore {
         fields.put("leads", numbers(copies.led().keySet()));
         fields.put("problem", partitions.health().problem().orElse(""));
         fields.put("advice", partitions.advice().orElse(""));
+        fields.put(
+                "commands_wait_for",
+                partitions.replicas().values().stream()
+                        .flatMap(replica -> replica.holds().stream())
+                        .distinct()
+                        .collect(Collectors.joining(",")));
         return fields;
     }
 

@@ -51,6 +51,7 @@ public final class FakeReplica implements AutoCloseable {
                 store::longestValueBytes,
                 Runnable::run,
                 this::status,
+                List::of,
                 () -> CompletableFuture.completedFuture(status().membership()),
                 FakeReplica::transfer,
                 CompletableFuture::completedFuture,

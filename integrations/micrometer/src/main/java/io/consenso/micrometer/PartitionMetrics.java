@@ -53,7 +53,7 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         Meters<Partitions> meters = new Meters<>(registry, tags, partitions, PartitionMetrics::folded);
-        meters.addHealth(Partitions::health, all -> advice(all).isPresent());
+        meters.addHealth(Partitions::health, all -> advice(all, Replica::advice).isPresent());
         meters.addShared();
         meters.own("partitions", "The number of partitions", Partitions::count);
         meters.own(
@@ -72,9 +72,9 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     }
 
     /** Names only the first copy that has advice, because a cause such as a wrong clock affects all. */
-    private static Optional<String> advice(Partitions all) {
+    private static Optional<String> advice(Partitions all, Function<Replica, Optional<String>> ofCopy) {
         Stream<String> ofCopies = all.replicas().values().stream()
-                .flatMap(copy -> copy.advice().map(text -> copy.group() + ": " + text).stream());
+                .flatMap(copy -> ofCopy.apply(copy).map(text -> copy.group() + ": " + text).stream());
         return Stream.concat(all.advice().stream(), ofCopies.limit(1)).reduce((left, right) -> left + "; " + right);
     }
 
@@ -132,7 +132,7 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
         return new Probe.Subject(
                 name(),
                 health,
-                advice(partitions),
+                advice(partitions, Probe::adviceWithHolds),
                 !health.isReady() && partitions.replicas().isEmpty());
     }
 

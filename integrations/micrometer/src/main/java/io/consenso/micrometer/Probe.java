@@ -18,8 +18,16 @@ record Probe(boolean isPassed, String text) {
     /** One replica, or all copies of partitions together. */
     record Subject(String name, Health health, Optional<String> advice, boolean awaitsFounding) {
         static Subject of(Replica replica) {
-            return new Subject(replica.group(), replica.health(), replica.advice(), replica.awaitsFounding());
+            return new Subject(replica.group(), replica.health(), adviceWithHolds(replica), replica.awaitsFounding());
         }
+    }
+
+    static Optional<String> adviceWithHolds(Replica replica) {
+        List<String> holds = replica.holds();
+        return holds.isEmpty()
+                ? replica.advice()
+                : Optional.of(replica.advice().map(text -> text + "; ").orElse("") + "commands wait for "
+                        + String.join(", ", holds));
     }
 
     static Probe live(List<Subject> groups) {

@@ -119,6 +119,14 @@ class HttpEndpointTest {
     }
 
     @Test
+    void aReadyReplicaShowsItsHolds() throws IOException {
+        cluster.node(self).disk().stall(Duration.ofSeconds(5));
+        var unused = cluster.propose(self, Bytes.EMPTY);
+        simulation.run(Duration.ofMillis(1_200));
+        assertThat(request("GET /ready")).startsWith("200 ready\ncommands wait for a write to the disk");
+    }
+
+    @Test
     void anAddedProbeGetsTheQuery() throws IOException {
         http.probe("/health", String::isEmpty, "up", "down");
 

@@ -88,10 +88,11 @@ public final class Holds {
     }
 
     /** Returns the names of the holds that have stopped commands for at least this long, the oldest first. */
-    public List<String> names(long nanosMin) {
+    public List<String> names(long nanosMin, Scope... ignored) {
         long now = host.nanoTime();
         return taken.stream()
                 .filter(hold -> hold.scope != Scope.LEASE_READS && now - hold.sinceNanos >= nanosMin)
+                .filter(hold -> !List.of(ignored).contains(hold.scope))
                 .map(hold -> hold.name)
                 .distinct()
                 .toList();

@@ -15,6 +15,7 @@ import io.consenso.spi.Host;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -46,6 +47,9 @@ final class HeldReplies implements ReplyGate {
     private long endedIndex;
     private boolean isTimerArmed;
     private boolean hasWarned;
+
+    /** The deadline of the oldest reply at the last {@link #check}. */
+    private volatile long firstDeadlineNanos = Long.MAX_VALUE;
 
     /**
      * Replies of one entry to one caller.
@@ -173,6 +177,12 @@ final class HeldReplies implements ReplyGate {
         while (!held.isEmpty() && held.element().deadlineNanos() - now <= 0) {
             dropFirst();
         }
+        firstDeadlineNanos = held.isEmpty() ? Long.MAX_VALUE : held.element().deadlineNanos();
         armTimer();
+    }
+
+    @Override
+    public Optional<String> holdSince(long nanos) {
+        return firstDeadlineNanos < context.deadline(nanos) ? Optional.of("a seal") : Optional.empty();
     }
 }

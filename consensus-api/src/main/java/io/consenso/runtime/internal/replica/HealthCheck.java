@@ -33,7 +33,10 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
                         .mismatches()
                         .advice()
                         .filter(text -> isCutOff));
-        return joined(joined(given, context.problems().explanations()), ofFeatures())
+        // Without a late command, the holds would only repeat the problem.
+        CommandWaits waits = new CommandWaits(parts.loop);
+        Optional<String> holds = waits.text().filter(text -> waits.isCommandLate());
+        return joined(joined(given, context.problems().explanations()), joined(ofFeatures(), holds))
                 .map(text -> problem + "; " + text)
                 .orElse(problem);
     }
@@ -41,6 +44,13 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     /** Returns what an operator should know even if the replica is ready. */
     Optional<String> allAdvice() {
         return joined(joined(advice.get(), context.problems().warnings()), ofFeatures());
+    }
+
+    /** Adds the holds of a ready replica, because the status for remote clients has no field for them. */
+    Optional<String> adviceWithHolds() {
+        return joined(
+                allAdvice(),
+                new CommandWaits(parts.loop).text().filter(text -> problem().isEmpty()));
     }
 
     private Optional<String> ofFeatures() {

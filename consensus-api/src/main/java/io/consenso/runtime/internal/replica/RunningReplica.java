@@ -312,9 +312,19 @@ public final class RunningReplica implements ServedReplica {
         advice = text.map(ForeignText::line);
     }
 
+    public List<String> holds() {
+        return new CommandWaits(loop).names();
+    }
+
+    /** Leaves the holds out, because alerts and the autopilot take advice as a call for an operator. */
+    public Optional<String> adviceWithoutHolds() {
+        return health.allAdvice();
+    }
+
+    /** Returns the advice for remote clients, which includes the holds. */
     @Override
     public Optional<String> advice() {
-        return health.allAdvice();
+        return health.adviceWithHolds();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -67,6 +68,10 @@ record HealthReport(String status, Map<String, Object> details) {
         replica.migration().ifPresent(migration -> details.put("migration", migration.toString()));
         replica.health().problem().ifPresent(problem -> details.put("problem", problem));
         replica.advice().ifPresent(advice -> details.put("advice", advice));
+        List<String> holds = replica.holds();
+        if (!holds.isEmpty()) {
+            details.put("holds", holds);
+        }
         return details;
     }
 }

@@ -141,6 +141,13 @@ final class PartitionSets {
         Stream.concat(partitions.advice().stream(), ofCopies.limit(1))
                 .reduce((left, right) -> left + "; " + right)
                 .ifPresent(advice -> details.put("advice", advice));
+        List<String> holds = replicas.stream()
+                .flatMap(replica -> replica.holds().stream())
+                .distinct()
+                .toList();
+        if (!holds.isEmpty()) {
+            details.put("holds", holds);
+        }
         return details;
     }
 

@@ -64,6 +64,12 @@ class PartitionDetailsTest {
                     .asString()
                     .contains("cannot read the wanted members")
                     .containsOnlyOnce("the log time is 30 days ahead");
+
+            assertThat(PartitionSets.details(orders)).doesNotContainKey("holds");
+            process.disk().stall(PAUSE);
+            var unused = process.call(() -> orders.of("key").propose(Bytes.EMPTY));
+            simulation.run(Duration.ofMillis(1_500));
+            assertThat(PartitionSets.details(orders).get("holds")).asString().contains("a write to the disk");
         }
     }
 }

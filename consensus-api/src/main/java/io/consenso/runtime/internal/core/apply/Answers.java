@@ -50,6 +50,10 @@ final class Answers {
         gate = other;
     }
 
+    ReplyGate gate() {
+        return gate;
+    }
+
     /** Returns whether a caller waits here for the replies of this block. */
     boolean isAwaited(CommandBlock block) {
         return block.open().isEmpty() && (block.session() == own.id() || remote.hasOwner(block.session()));

@@ -408,6 +408,11 @@ public final class ApplyLane {
         }
     }
 
+    /** Returns the gate that all replies pass. Any thread. */
+    public ReplyGate replyGate() {
+        return answers.gate();
+    }
+
     /** Returns the views, if the state machine has any. Any thread. */
     public Optional<Views> views() {
         return Optional.ofNullable(views);

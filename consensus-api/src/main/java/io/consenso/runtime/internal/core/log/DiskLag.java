@@ -68,6 +68,16 @@ public final class DiskLag {
         return isLagging ? nowNanos + electionTimeoutNanos / 4 : Long.MAX_VALUE;
     }
 
+    /** Returns whether this leader has begun to time no entry after this time. Any thread, as a hint. */
+    public boolean isStillSince(long nanos) {
+        return timedSince < nanos;
+    }
+
+    /** Returns whether the last poll has left uncommitted entries. Any thread, as a hint. */
+    public boolean hasUncommitted() {
+        return lastIndex > commitIndex;
+    }
+
     private void timeCommits(long newCommitIndex, long newLastIndex, long nowNanos) {
         if (timedIndex != NONE && newCommitIndex >= timedIndex) {
             timedIndex = NONE;

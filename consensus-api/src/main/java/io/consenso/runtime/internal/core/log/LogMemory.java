@@ -68,6 +68,11 @@ public final class LogMemory {
         return !isWaiting;
     }
 
+    /** Returns whether the budget has no room for a large entry. Any thread. */
+    public boolean isExhausted() {
+        return !unsynced.hasRoom(MemoryBudget.MODEST_BYTES + 1);
+    }
+
     /** Returns whether this run could not reserve memory for new entries. */
     public boolean isWaiting() {
         return isWaiting;

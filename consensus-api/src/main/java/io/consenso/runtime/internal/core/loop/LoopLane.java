@@ -133,7 +133,7 @@ public final class LoopLane {
         stopped = true;
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped;
     }
 }

@@ -402,6 +402,16 @@ public final class ProposalBatcher {
         return !forwarded.isEmpty() || proposals.hasUnsent();
     }
 
+    /** Returns whether commands of other members or of remote clients wait for an entry. Any thread, as a hint. */
+    public boolean hasForwarded() {
+        return memberBytes + remoteBytes > 0;
+    }
+
+    /** Returns the last result of {@link #stamp}. Any thread, as a hint. */
+    public long lastStamp() {
+        return lastMillis;
+    }
+
     private boolean hasOwn() {
         return proposals.hasUnsent() && own.id() != 0;
     }

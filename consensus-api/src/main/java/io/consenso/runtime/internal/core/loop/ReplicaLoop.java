@@ -406,6 +406,14 @@ public final class ReplicaLoop<M> {
         return log;
     }
 
+    public LogMemory memory() {
+        return memory;
+    }
+
+    public DiskLag lag() {
+        return lag;
+    }
+
     public LocalRequests requests() {
         return requests;
     }

@@ -259,6 +259,13 @@ public final class Proposals {
         return count.get();
     }
 
+    /** Returns whether the oldest command has an earlier deadline. Takes no lock, so it is only a hint. */
+    public boolean hasDeadlineBefore(long nanos) {
+        Pending[] seen = ring;
+        Pending oldest = count() == 0 ? null : seen[(int) (head & (seen.length - 1))];
+        return oldest != null && oldest.deadlineNanos - nanos < 0;
+    }
+
     private void publishCount() {
         count.lazySet((int) (tail - head));
     }

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.core.request;
 import io.consenso.PeerId;
 import io.consenso.runtime.proto.ClientResults;
 import java.util.List;
+import java.util.Optional;
 
 /** The way by which the replies of applied entries leave a replica. It keeps their order. Apply lane only. */
 public interface ReplyGate {
@@ -22,6 +23,11 @@ public interface ReplyGate {
 
     /** Call it before a snapshot replaces the state. Its sessions then have the replies. */
     default void stateEnds() {}
+
+    /** Returns the name of what has kept a reply here since this time, as a hold would have it. Any thread. */
+    default Optional<String> holdSince(long nanos) {
+        return Optional.empty();
+    }
 
     /** Returns a gate that passes all replies at once. */
     static ReplyGate open(LocalRequests requests) {

@@ -9,6 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Status;
 import io.consenso.runtime.Replica;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  * @param longestValueBytes returns a length that no stored value exceeds
  * @param batch runs an action and sends the commands and queries that it submits together
  * @param status returns the status of the replica
+ * @param holds returns what commands wait for
  * @param members returns the members that the leader knows
  * @param transfer hands leadership over to another replica
  * @param changeMembership changes the members of the cluster
@@ -38,6 +40,7 @@ public record Backend(
         LongSupplier longestValueBytes,
         Consumer<Runnable> batch,
         Supplier<Status> status,
+        Supplier<List<String>> holds,
         Supplier<CompletableFuture<Membership>> members,
         Function<PeerId, CompletableFuture<?>> transfer,
         Function<Membership, CompletableFuture<Membership>> changeMembership,
@@ -52,6 +55,7 @@ public record Backend(
                 longestValueBytes,
                 replica::batch,
                 replica::status,
+                replica::holds,
                 admin::members,
                 admin::transferLeadership,
                 admin::changeMembership,

@@ -101,6 +101,7 @@ final class Info {
         fields.put("witnesses", names(status.membership().witnesses()));
         fields.put("learners", names(status.membership().learners()));
         fields.put("pending", status.pending());
+        fields.put("commands_wait_for", String.join(",", backend.holds().get()));
         fields.put("unsynced_bytes", status.unsyncedBytes());
         fields.put("frames_dropped", status.framesDropped());
         latency(fields, "fsync", status.fsync());

@@ -56,6 +56,7 @@ class ClientLimitsTest {
             () -> FakeReplica.longestValueBytes(store),
             Runnable::run,
             null,
+            List::of,
             null,
             null,
             null,

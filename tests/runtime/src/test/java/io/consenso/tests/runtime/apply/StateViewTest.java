@@ -59,6 +59,7 @@ class StateViewTest extends NotesTest {
         runUntil(() -> cluster.status(behind).snapshotIndex() > 0);
         CompletableFuture<String> query = typed(behind, group -> group.query("size", ReadMode.LOCAL));
         assertThat(scan).isNotDone();
+        runUntil(() -> replica(behind).holds().contains("the end of the queries before a fetched snapshot"));
         assertThat(cluster.await(scan, SOON)).containsExactly(0, 0);
         assertThat(cluster.await(query, SOON)).isIn("0", "3");
         note(leader, 3, 4);

@@ -67,6 +67,18 @@ class DisputeTest extends BuildsTest {
     }
 
     @Test
+    void aNewBuildWithoutAMajorityNamesItsHold() {
+        PeerId old = begin(3);
+        PeerId first = others(old).get(0);
+        upgrade(first, Build.ADDS_36, 2);
+        lead(old);
+        cluster.crash(others(old).get(1));
+        add(old, 100);
+
+        runUntil(() -> replica(first).holds().contains("a decision on replicas that differ"));
+    }
+
+    @Test
     void aCopyIsNoSecondOpinionAndHealthShowsTheDifference() {
         options.trailingEntries(0);
         PeerId right = begin(3);

@@ -242,6 +242,16 @@ class GroupIdentityTest extends HistoryTest {
     }
 
     @Test
+    void aHistoryThatBeginsLateIsNamedAsAHold() {
+        form();
+        propose(N2, "not in a snapshot");
+        cluster.peers().forEach(cluster::crash);
+        hooks(N2).apply = command -> node(N2).takes(Duration.ofSeconds(3));
+        recover(N2);
+        runUntil(() -> replica(N2).holds().contains("the beginning of a new history"));
+    }
+
+    @Test
     void aReplicaWithTheDataOfAnEarlierGroupOfTheSameNameIsNotAdded() {
         assertDataOfAnEarlierGroupIsNotAdded(form());
     }

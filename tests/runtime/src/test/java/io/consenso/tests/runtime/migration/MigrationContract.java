@@ -144,6 +144,15 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         }
     }
 
+    @Test
+    void aSlowPartIsNamedAsAHold() {
+        startOld(3, 1);
+        PeerId leader = upgrade(2);
+        rowTime = Duration.ofSeconds(2);
+        runUntil(() -> cluster.replica(leader).orElseThrow().holds().contains("a part of a migration"));
+        rowTime = Duration.ofMillis(1);
+    }
+
     private void awaitReplies() {
         replies.forEach(reply -> cluster.await(reply, SOON));
         replies.clear();

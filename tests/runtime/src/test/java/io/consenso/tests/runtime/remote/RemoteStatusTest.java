@@ -58,6 +58,18 @@ class RemoteStatusTest extends RemoteTest {
     }
 
     @Test
+    void aReadyMemberSaysWhatCommandsWaitFor() {
+        PeerId leader = start(3);
+        propose(leader, "first");
+        others(leader).forEach(peer -> node(peer).disk().stall(SOON));
+        var unused = send(leader, "second");
+        run(1_200);
+
+        assertThat(administer(admin -> admin.details(leader, SOON)).advice())
+                .contains("commands wait for the acknowledgement of a quorum");
+    }
+
+    @Test
     void anEmptyProcessSaysWhatItWaitsFor() {
         prepare(1, 1);
         PeerId empty = cluster.peer(1);
