@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * Bugs that break the safety rules of the runtime's core: the order of writes and messages, sessions, reads, the
- * snapshots that replace the log, and the check of storage ids.
+ * snapshots that replace the log, and the check of storage ids. Two more show that the simulator finds a missing
+ * announcement.
  *
  * <p>These changes do no harm, so they are not planted:
  *
@@ -23,7 +24,7 @@ final class RuntimeMutants {
     private RuntimeMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(writes(), applying(), sessions(), answers(), snapshots(), identity())
+        return Stream.of(writes(), applying(), sessions(), answers(), snapshots(), identity(), announcements())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -37,14 +38,31 @@ final class RuntimeMutants {
         return mutant(name, rule, type, original, replacement).foundBy(scenario);
     }
 
+    private static List<Mutant> announcements() {
+        return List.of(
+                mutant(
+                        "transfer-not-announced",
+                        "A task announces the work that a caller gives it.",
+                        "LeadershipTransfer",
+                        "announce(); return future;",
+                        "return future;"),
+                mutant(
+                        "resignation-wakes-only-the-loop",
+                        "A run of the loop does not replace an announcement.",
+                        "LeadershipTransfer",
+                        "announce(); return resigned;",
+                        "loop.requests().wakeLoop(); return resigned;"));
+    }
+
     private static List<Mutant> writes() {
         return List.of(
                 mutant(
                         "promises-sent-before-the-write",
                         "A message that depends on a write is sent after it.",
                         "ReadyExecutor",
-                        "sendNow(ready.sendNow(), nowNanos);",
-                        "sendNow(ready.sendNow(), nowNanos); ready.sendAfterPersist().forEach(message -> frames.send(prepare(message, 0)));"),
+                        "write(ready, change);",
+                        "ready.sendAfterPersist().forEach(message -> frames.send(prepare(message, 0)));"
+                                + " write(ready, change);"),
                 mutant(
                         "promises-overtake-a-write-in-flight",
                         "A message without a write of its own waits for the writes in progress.",
@@ -55,8 +73,8 @@ final class RuntimeMutants {
                         "write-reported-when-handed-over",
                         "A write is reported to the engine only when it is on disk.",
                         "ReadyExecutor",
-                        "writeFailed, () -> { frames.send(promises); lane.submit(Reason.ROUTINE, () -> persisted(batch, count, engineWrote)); });",
-                        "writeFailed, () -> frames.send(promises)); lane.submit(Reason.ROUTINE, () -> persisted(batch, count, engineWrote));"),
+                        "lane.submit(() -> persisted(batch, count, engineWrote)); });",
+                        "}); lane.submit(() -> persisted(batch, count, engineWrote));"),
                 mutant(
                         "log-lane-reports-before-it-writes",
                         "The log lane reports a write only after the sync.",
@@ -127,14 +145,16 @@ final class RuntimeMutants {
                         "applied-before-committed",
                         "Only committed entries are applied (3.5).",
                         "ReplicaLoop",
-                        "if (progress.commitIndex() > current.handedToApply()) { current.handToApply(progress.commitIndex());",
-                        "if (tail.lastIndex() > current.handedToApply()) { current.handToApply(tail.lastIndex());"),
+                        "if (progress.commitIndex() > current.handedToApply()) { busyAtNanos = now;"
+                                + " current.setHandedToApply(progress.commitIndex());",
+                        "if (tail.lastIndex() > current.handedToApply()) { busyAtNanos = now;"
+                                + " current.setHandedToApply(tail.lastIndex());"),
                 mutant(
                         "applied-index-off-after-a-restore",
                         "After a snapshot is restored, the next applied entry is the one after its end.",
-                        "Installation",
-                        "reach(snapshot.meta().index(), snapshot.meta().epoch());",
-                        "reach(snapshot.meta().index() - 1, snapshot.meta().epoch());"),
+                        "ApplyLane",
+                        "reach(snapshot.index(), snapshot.epoch());",
+                        "reach(snapshot.index() - 1, snapshot.epoch());"),
                 mutant(
                         "seed-drawn-where-applied",
                         "The random seed of a command is the same on every replica.",
@@ -177,8 +197,8 @@ final class RuntimeMutants {
                         "damaged-replica-answers-queries",
                         "A replica without its state answers no query.",
                         "ApplyLane",
-                        "return !isPaused && !installation.isWaiting() &&",
-                        "return !installation.isWaiting() &&",
+                        "return !holds.isHeld(Holds.Scope.APPLYING) &&",
+                        "return",
                         "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
                 mutant(
                         "update-applied-to-another-state",
@@ -343,8 +363,9 @@ final class RuntimeMutants {
                         "snapshot-reported-before-it-is-restored",
                         "The log is compacted only when the state machine has restored the snapshot.",
                         "Installation",
-                        "restoreNow(snapshot); events.restored();",
-                        "if (position.index() == 0) { restoreNow(snapshot); } else { position.reach(snapshot.meta().index(), snapshot.meta().epoch()); } events.restored();"),
+                        "restoreNow(snapshot, true);",
+                        "if (apply.appliedIndex() == 0) { restoreNow(snapshot, true); }"
+                                + " else { apply.finishRestore(snapshot.meta(), true); }"),
                 mutant(
                         "members-left-out-of-the-snapshot",
                         "A snapshot contains the members at its index.",
@@ -402,8 +423,8 @@ final class RuntimeMutants {
                         "any-storage-votes",
                         "A vote counts only for the storage that the members name.",
                         "FrameRouter",
-                        "} else if (!protocol.countsInQuorum(message, current.progress().role())) {",
-                        "} else {",
+                        "if (!protocol.countsInQuorum(message, current.progress().role())) {",
+                        "{",
                         "CountedStorageTest#aStorageThatWaitsToBeAddedElectsNoLeader"),
                 mutant(
                         "missing-id-matches-any-storage",
@@ -450,9 +471,9 @@ final class RuntimeMutants {
                 mutant(
                         "damaged-replica-starts-its-engine",
                         "No engine runs while the replica lacks its state.",
-                        "CurrentEngine",
-                        "Optional<StoredDamage.Peers> peers = damage.atStart(restored);",
-                        "Optional<StoredDamage.Peers> peers = Optional.empty();",
+                        "Repairs",
+                        "peers = damage.atStart(current.restored());",
+                        "peers = Optional.empty();",
                         "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
                 mutant(
                         "message-for-the-lost-storage-reaches-the-new-one",
@@ -464,16 +485,18 @@ final class RuntimeMutants {
                 mutant(
                         "storage-changes-unnoticed-when-a-leader-steps-down",
                         "A message that a leader made for the counted storage is not sent to another after it steps down.",
-                        "ReadyExecutor",
-                        "Progress before = current.progress();",
-                        "Progress before = current.progress(); if (polled.progress().role() != Role.LEADER) log.stored().peers().setLeader(false);",
+                        "ReplicaLoop",
+                        "ready = frames.acrossChange(",
+                        "if (progress.role() != Role.LEADER) log.stored().peers().setLeader(false);"
+                                + " ready = frames.acrossChange(",
                         "ReplicaLostDiskTest#aHeartbeatOfALeaderThatStepsDownDoesNotReachAReplacedStorage"),
                 mutant(
                         "storage-changes-unnoticed-when-a-candidate-wins",
                         "An answer to a storage that does not count is not sent to the counted one after an election.",
-                        "ReadyExecutor",
-                        "Progress before = current.progress();",
-                        "Progress before = current.progress(); if (polled.progress().role() == Role.LEADER) log.stored().peers().setLeader(true);",
+                        "ReplicaLoop",
+                        "ready = frames.acrossChange(",
+                        "if (progress.role() == Role.LEADER) log.stored().peers().setLeader(true);"
+                                + " ready = frames.acrossChange(",
                         "ReplicaLostDiskTest#anAnswerOfANewLeaderToAReplacedStorageIsNotSentToTheCountedOne"));
     }
 }
