@@ -13,16 +13,20 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The work that a steady replica skips must have no effect: a build that skips nothing has the same traces. */
-class ShortPathTest {
+/**
+ * The steps that the loop skips must have no effect: a build that also calls the idle tasks has the same traces. A
+ * difference shows work that a task has neither announced nor reported in its state, so the simulator's audit cannot see
+ * it. A task that waits for its {@code dueAt} stays idle, because it postpones its work on purpose.
+ */
+class IdleTasksTest {
     private static final int SEEDS = Integer.getInteger("consenso.seeds", 50);
 
     private static final Mutant SKIPS_NOTHING = new Mutant(
-            "skips-nothing",
-            "none",
-            "consensus-api/ShortPath.java",
-            "leaveUnless(areDutiesIdle); isSteady = areDutiesIdle;",
-            "leave();");
+            "skips-nothing", "none", "consensus-api/LoopTasks.java", "void activateDue(long nowNanos) {", """
+            void activateDue(long nowNanos) {
+                for (LoopTask skipped : all) {
+                    activate(skipped.dueAt(nowNanos) == LoopTask.NEVER ? skipped.bit : 0);
+                }""");
 
     private final MutantLoader loader = new MutantLoader();
 
@@ -41,7 +45,7 @@ class ShortPathTest {
 
     @Test
     void thePatchFitsTheSource() {
-        assertThat(loader.mutatedSource(SKIPS_NOTHING)).doesNotContain("isSteady = areDutiesIdle");
+        assertThat(loader.mutatedSource(SKIPS_NOTHING)).contains(SKIPS_NOTHING.replacement());
     }
 
     @Tag("long")
