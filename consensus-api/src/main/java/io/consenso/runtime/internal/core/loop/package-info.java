@@ -1,7 +1,7 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Drives the engine, on the loop lane.
+ * Drives the engine, on the loop lane. Start with {@code ReplicaLoop}. A feature plugs in as a {@code LoopTask}.
  *
  * <p>If one command follows another, and the server runs on the thread of the transport, each causes these wake-ups:
  *
