@@ -54,7 +54,8 @@ final class CallbacksTest {
         CompletableFuture<String> other = new CompletableFuture<>();
         callbacks.fail(other, new IllegalStateException("in time"));
         assertThatThrownBy(() -> other.get(10, TimeUnit.SECONDS)).hasMessageContaining("in time");
-        assertThat(blocked.getCount()).isZero();
+        // The last workers start together, so the one of the other future can be the first to run.
+        assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
         release.countDown();
         callbacks.close();
     }
