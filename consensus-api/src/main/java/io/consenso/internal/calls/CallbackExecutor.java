@@ -86,7 +86,7 @@ public final class CallbackExecutor {
 
     /** Creates an executor whose calls get the context class loader of the calling thread. */
     public CallbackExecutor(String name, Host host, Policy policy, BlockedCallbacks blocked) {
-        this(name, host, policy, blocked, Surroundings.capture(), WORKERS_MAX);
+        this(name, host, policy, blocked, Surroundings.capture(), WORKERS_MAX + uncountedWorkers(policy));
     }
 
     private CallbackExecutor(
@@ -103,6 +103,11 @@ public final class CallbackExecutor {
         this.surroundings = surroundings;
         this.workersMax = workersMax;
         fanOutUntilNanos = policy == Policy.DEADLINES ? Long.MAX_VALUE : Long.MIN_VALUE;
+    }
+
+    /** The limits of a remote client apply only to the calls that have fanned out, not to the one that runs in order. */
+    private static int uncountedWorkers(Policy policy) {
+        return policy == Policy.ORDER_UNTIL_DEADLINE ? 1 : 0;
     }
 
     /** Lets the calls of each millisecond share a batch. Has no effect with {@link Policy#ORDER}. */
@@ -147,10 +152,14 @@ public final class CallbackExecutor {
      * may wait like that, so the other half always reaches that completion.
      */
     public void requireRoom() {
-        int busy = workers.size();
-        if (busy >= WORKERS_MAX / 2 && (busy >= WORKERS_MAX || isCallerInside()) && !LibraryCalls.isInside()) {
+        int busy = workers.size() - uncountedWorkers(policy);
+        if (busy >= WORKERS_MAX / 2 && (busy >= WORKERS_MAX || isCallerFannedOut()) && !LibraryCalls.isInside()) {
             throw new ConsensusException.Overloaded(blocked.refusal(busy));
         }
+    }
+
+    private boolean isCallerFannedOut() {
+        return workers.stream().anyMatch(worker -> worker.watch.isCallerInside() && worker.isFannedOut);
     }
 
     /** Returns why all new requests of the application must be refused. Takes no lock. */
@@ -160,7 +169,7 @@ public final class CallbackExecutor {
 
     private boolean isFull() {
         // With ORDER, a main worker that blocks is moved aside, and counts from then on.
-        return workers.size() - (policy == Policy.ORDER && main != null ? 1 : 0) >= WORKERS_MAX;
+        return workers.size() - (policy == Policy.ORDER && main != null ? 1 : uncountedWorkers(policy)) >= WORKERS_MAX;
     }
 
     /** Returns whether the calling thread runs one of the calls. Takes no lock. */
@@ -214,9 +223,13 @@ public final class CallbackExecutor {
         isWatched = false;
         workers.forEach(worker -> worker.watch.suspectRunning());
         Worker worker = main;
+        boolean isSlow = worker != null && worker.measure(nowNanos) >= allowedNanos(nowNanos);
         if (mayFanOut()) {
             fanOut(nowNanos);
-        } else if (worker != null && worker.measure(nowNanos) >= allowedNanos(nowNanos) && queue.hasDue(nowNanos)) {
+        } else if (worker != null && isSlow && worker.isFannedOut) {
+            // This call has left the order, so later ones need not wait for it until their deadlines.
+            main = null;
+        } else if (worker != null && isSlow && queue.hasDue(nowNanos)) {
             moveAside(worker);
         } else if (isLate(nowNanos)) {
             passBacklog(nowNanos);
@@ -374,12 +387,14 @@ public final class CallbackExecutor {
         private long ranNanos;
         private boolean hasBegun;
         private boolean isAside;
+        private boolean isFannedOut;
         private boolean isIdle;
         private boolean isClosing;
         private volatile boolean hasEnded;
 
         void begin(Callback call, long nowNanos) {
             target = call.target();
+            isFannedOut = call.addedNanos <= fanOutUntilNanos;
             beganNanos = nowNanos;
             // The first call includes the start of its lane, or it would just miss the step that was timed for it.
             measuredNanos = hasBegun ? nowNanos : measuredNanos;

@@ -115,6 +115,36 @@ class BlockedCallbackTest extends RemoteTest {
     }
 
     @Test
+    void callbacksThatHaveLeftTheOrderOfAClientDelayNoLaterReply() {
+        start(1);
+        Client client = client();
+        submit(REMOTE, 1, () -> client.propose(COMMAND), () -> block(REMOTE, futures.get(1), FOR_EVER));
+        submit(REMOTE, 5, () -> client.propose(COMMAND), () -> blockForEver(REMOTE));
+        run(DEADLINE_MILLIS);
+        assertThat(returned).isOne();
+
+        CompletableFuture<Bytes> later = submit("later");
+        run(300);
+        assertThat(later).isCompleted();
+    }
+
+    @Test
+    void theCallbackThatIsInOrderMayCallItsClientWhile255OthersWaitForIt() {
+        start(1);
+        Client client = client();
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        submit(REMOTE, 1, () -> client.propose(COMMAND), () -> {
+            block(REMOTE, new CompletableFuture<>(), Duration.ofMillis(DEADLINE_MILLIS));
+            var unused = client.propose(COMMAND).thenRun(() -> release.complete(true));
+            block(REMOTE, release, FOR_EVER);
+        });
+        submit(REMOTE, 255, () -> client.propose(COMMAND), () -> block(REMOTE, release, FOR_EVER));
+        run(DEADLINE_MILLIS + 500);
+        assertThat(blockedMax).isEqualTo(256);
+        assertThat(returned).isEqualTo(257);
+    }
+
+    @Test
     void requestsOfAClientFailInTimeWhileTheCallbacksOfTimeoutsBlock() {
         start(1);
         Client client = client();
