@@ -3,7 +3,6 @@
 package io.consenso.client;
 
 import io.consenso.Bytes;
-import io.consenso.ForeignText;
 import io.consenso.internal.calls.WaitingReplies;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Passes the ended requests to the executor for callbacks, many at a time. The futures of the library itself complete on
@@ -24,8 +22,6 @@ import org.slf4j.Logger;
  * replies are dropped while those that wait fill a third of the heap.
  */
 final class Completions {
-    private static final Logger LOG = ForeignText.logger(Client.class);
-
     private final Callbacks callbacks;
     private final Submissions submissions;
     private final Host.Lane libraryLane;
@@ -41,7 +37,7 @@ final class Completions {
         this.callbacks = callbacks;
         this.submissions = submissions;
         libraryLane = host.lane(name + "-library");
-        memory = new WaitingReplies(host, MemoryBudget.defaultBytes());
+        memory = new WaitingReplies(MemoryBudget.defaultBytes());
         callbacks.executor().batchWith(submissions);
     }
 
@@ -80,20 +76,11 @@ final class Completions {
         if (!finishedOfLibrary.isEmpty()) {
             List<Request<?>> requests = List.copyOf(finishedOfLibrary);
             finishedOfLibrary.clear();
-            libraryLane.execute(() -> requests.forEach(this::completeForLibrary));
+            libraryLane.execute(() -> requests.forEach(surroundings::run));
         }
         if (!finished.isEmpty()) {
             callbacks.executor().execute(finished);
             finished.clear();
-        }
-    }
-
-    private void completeForLibrary(Request<?> request) {
-        try {
-            surroundings.run(request);
-        } catch (Throwable t) {
-            // A future keeps what its callbacks throw, so memory or stack has run out. The others must still complete.
-            LOG.error("a future of a client could not be completed", t);
         }
     }
 

@@ -2,15 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
+import io.consenso.ForeignText;
 import io.consenso.RequestFuture;
 import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.LibraryCalls;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** A request of the application, from its submission until its future completes. */
 abstract class Request<T> extends Callback {
+    private static final Logger LOG = ForeignText.logger(Client.class);
+
     final CompletableFuture<T> future = new RequestFuture<>();
     final boolean isOfLibrary = LibraryCalls.isInside();
     final boolean isRenewal = isOfLibrary && LibraryCalls.isRenewing();
@@ -64,12 +68,17 @@ abstract class Request<T> extends Callback {
     /** Completes the future with the outcome, which runs the callbacks of the application. */
     @Override
     public final void run() {
-        // First, so that a callback finds room for the next request.
-        release.accept(this);
-        if (failure == null) {
-            future.complete(value);
-        } else {
-            future.completeExceptionally(failure);
+        try {
+            // First, so that a callback finds room for the next request.
+            release.accept(this);
+            if (failure == null) {
+                future.complete(value);
+            } else {
+                future.completeExceptionally(failure);
+            }
+        } catch (Throwable t) {
+            // A future keeps what its callbacks throw, so memory or stack has run out. The others must still complete.
+            LOG.error("a future of a client could not be completed", t);
         }
     }
 }

@@ -57,7 +57,7 @@ final class WaitingAnswers {
         this.callbacks = callbacks;
         this.host = host;
         this.bytesMax = bytesMax;
-        memory = new WaitingReplies(host, bytesMax);
+        memory = new WaitingReplies(bytesMax);
         timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
     }
 
