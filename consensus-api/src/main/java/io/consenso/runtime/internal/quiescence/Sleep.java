@@ -283,6 +283,8 @@ final class Sleep {
         boolean isComplete = end.getEpoch() == progress.epoch() && (end.getIndex() == lastIndex || getsNoMore);
         if (follows && isIdle && isComplete && afterNanos < Long.MAX_VALUE) {
             if (!isAsleep) {
+                // The task may have been idle during the last commits. Only later ones end the sleep.
+                commitIndex = progress.commitIndex();
                 begin(nowNanos);
             }
             frames.send(from, Envelope.Kind.ASLEEP, Frame.of(Headers.encode(end)));

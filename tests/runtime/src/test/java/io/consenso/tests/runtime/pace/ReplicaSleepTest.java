@@ -4,6 +4,7 @@ package io.consenso.tests.runtime.pace;
 
 import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.SLEEP;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.WAKE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -45,6 +46,28 @@ class ReplicaSleepTest extends ReplicaTest {
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
         assertThat(cluster.leader()).contains(leader);
         assertAllAgree();
+    }
+
+    @Test
+    void aGroupSleepsAtTheFirstAttemptIfNoHeartbeatFollowsItsLastCommit() {
+        options.sleepAfter(Duration.ofMillis(200));
+        prepare(3, 1, protocol.engine(Duration.ofSeconds(10)));
+        PeerId leader = cluster.start().awaitLeader(Duration.ofMinutes(1));
+        propose(leader, "first");
+        run(IDLE_MILLIS);
+        AtomicLong wakes = new AtomicLong();
+        simulation.network().filter((from, to, group, frame) -> {
+            wakes.addAndGet(WAKE.isOf(frame) ? 1 : 0);
+            return Verdict.DELIVER;
+        });
+
+        for (int i = 0; i < 5; i++) {
+            proposeMany(leader, 5, "a");
+            run(2_000);
+        }
+
+        assertThat(wakes).hasValue(0);
+        assertFallsAsleep();
     }
 
     @Test
