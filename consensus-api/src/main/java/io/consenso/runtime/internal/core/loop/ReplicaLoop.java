@@ -163,8 +163,10 @@ public final class ReplicaLoop<M> {
 
     private void activateDue(long now) {
         tasks.activateDue(now);
-        if (wasDiskLow != reserve.isLow()) {
-            wasDiskLow = !wasDiskLow;
+        // Not only after a change: space may return during one run, and be gone again before the next.
+        boolean isDiskLow = reserve.isLow();
+        if (isDiskLow || wasDiskLow) {
+            wasDiskLow = isDiskLow;
             activateAll();
         }
     }

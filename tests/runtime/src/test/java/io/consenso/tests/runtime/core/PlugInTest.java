@@ -164,6 +164,20 @@ class PlugInTest extends EngineTest {
     }
 
     @Test
+    void eachRunIncludesIdleTasksWhileTheDiskIsLow() {
+        leader.node().disk().lowOnSpace(true);
+        group.await(leader.propose(REQUEST));
+        run(Duration.ofMillis(100));
+
+        // A task may have become idle because it saw free space for a moment that the loop has missed.
+        assertThat(stepsOfOneRun()).contains("afterProposals");
+
+        leader.node().disk().lowOnSpace(false);
+        run(Duration.ofSeconds(3));
+        assertThat(stepsOfOneRun()).isEmpty();
+    }
+
+    @Test
     void aNewLeaderActivatesIdleTasks() {
         group.simulation().network().disconnectHints(0);
         leader.node().crash();
