@@ -113,6 +113,7 @@ final class ReplicaAssembly {
             connect(served);
         } catch (Throwable t) {
             calls.ifPresent(MemberCalls::close);
+            clients.ifPresent(ClientServer::close);
             features.closeState();
             throw t;
         }
@@ -122,12 +123,18 @@ final class ReplicaAssembly {
         MemberCalls members = new MemberCalls(context, served, loop);
         members.start();
         calls = Optional.of(members);
-        loop.start();
         clients = context.options().servesClients()
                 ? Optional.of(new ClientServer(
                         context, served, loop, requests.remote(), snapshots.server(), members, admission))
                 : Optional.empty();
         clients.ifPresent(server -> context.node().addresses().clients().serve(context.group(), server));
+        try {
+            // After all else that can fail, because a running loop votes and writes.
+            loop.start();
+        } catch (Throwable t) {
+            clients.ifPresent(server -> context.node().addresses().clients().stopServing(context.group()));
+            throw t;
+        }
         features.effects.start();
         snapshots.start();
     }

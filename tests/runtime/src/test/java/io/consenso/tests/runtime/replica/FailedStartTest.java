@@ -1,0 +1,49 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.spi.Transport;
+import io.consenso.testkit.simulation.ForwardingTransport;
+import io.consenso.tests.runtime.fixture.ReplicaTest;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a replica whose start has failed does not run, because the application cannot close it. */
+class FailedStartTest extends ReplicaTest {
+    private static final String CLIENTS = Transport.FROM_CLIENT + GROUP;
+
+    @ParameterizedTest
+    @ValueSource(strings = {GROUP, CLIENTS})
+    void aReplicaThatCannotSubscribeNeitherWritesNorReceives(String refused) {
+        Set<String> subscribed = new HashSet<>();
+        options.servesClients(true);
+        prepare(1, 1);
+        cluster.transport((node, transport) -> new ForwardingTransport(transport) {
+            @Override
+            public void subscribe(String group, Receiver receiver) {
+                if (group.equals(refused)) {
+                    throw new IllegalArgumentException("no subscription");
+                }
+                super.subscribe(group, receiver);
+                subscribed.add(group);
+            }
+
+            @Override
+            public void unsubscribe(String group) {
+                super.unsubscribe(group);
+                subscribed.remove(group);
+            }
+        });
+
+        cluster.start();
+        run(5_000);
+
+        assertThat(cluster.halted().get(cluster.peer(1))).hasMessage("no subscription");
+        assertThat(log(cluster.peer(1)).hardState()).isEmpty();
+        assertThat(subscribed).doesNotContain(GROUP, CLIENTS);
+    }
+}
