@@ -104,4 +104,9 @@ public final class DiskLag {
     private long lastMoveOfDisk(long nowNanos) {
         return nowNanos - log.hangingNanos(nowNanos);
     }
+
+    /** Returns how long a recent entry of this leader took to commit; negative if it has committed none. */
+    public long commitNanos() {
+        return commitNanos;
+    }
 }

@@ -5,11 +5,13 @@ package io.consenso.runtime.internal.core.loop;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.log.DiskLag;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -23,7 +25,9 @@ import java.util.function.Function;
  * @param <M> the engine's message type
  */
 final class CommitNotices<M> {
-    private static final long DELAY_NANOS_MAX = Duration.ofMillis(5).toNanos();
+    private static final long DELAY_NANOS_MIN = Duration.ofMillis(5).toNanos();
+    private static final long DELAY_NANOS_PER_GROUP = DELAY_NANOS_MIN / 10;
+    private static final int DELAY_COMMITS = 4;
 
     /**
      * Notices are delayed after entries have followed this many of them in time. So a client that waits for a follower
@@ -35,6 +39,8 @@ final class CommitNotices<M> {
 
     private final EngineFactory<M> engine;
     private final FrameSender frames;
+    private final DiskLag lag;
+    private final AtomicInteger awakeGroups;
     private final Map<PeerId, FrameSender.Prepared<M>> delayed = new LinkedHashMap<>();
     private boolean isDelaying;
     private int series;
@@ -45,7 +51,9 @@ final class CommitNotices<M> {
     /** The series ends at this time, unless entries follow the last notice. */
     private long dueAtNanos = NEVER;
 
-    CommitNotices(EngineFactory<M> engine, FrameSender frames) {
+    CommitNotices(EngineFactory<M> engine, FrameSender frames, DiskLag lag, AtomicInteger awakeGroups) {
+        this.lag = lag;
+        this.awakeGroups = awakeGroups;
         this.engine = engine;
         this.frames = frames;
     }
@@ -65,7 +73,7 @@ final class CommitNotices<M> {
             FrameSender.Prepared<M> frame = preparing.apply(messages.get(i));
             FrameSender.Prepared<M> notice = !isDelaying ? null : delayed.remove(frame.to());
             if (engine.isCommitNotice(message)) {
-                dueAtNanos = Math.min(dueAtNanos, nowNanos + DELAY_NANOS_MAX);
+                dueAtNanos = Math.min(dueAtNanos, nowNanos + delayNanos());
                 if (series == SERIES_MIN && !isAwaited) {
                     delayed.put(frame.to(), frame);
                     isDelaying = true;
@@ -87,6 +95,16 @@ final class CommitNotices<M> {
             // Some peers may get no entries, for example the learners of Multi-Paxos.
             sendDelayed();
         }
+    }
+
+    /**
+     * Returns how long a notice may wait. When many groups keep a node busy, the next command of a caller queues behind all
+     * of them, and a timer for each notice would add to that load. So the wait grows, but only with the time of a commit.
+     */
+    private long delayNanos() {
+        return Math.max(
+                DELAY_NANOS_MIN,
+                Math.min(DELAY_COMMITS * lag.commitNanos(), DELAY_NANOS_PER_GROUP * awakeGroups.get()));
     }
 
     /** Sends the delayed notices, and the next ones without delay. Call it when a follower waits for them. */

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 public final class LoopLane {
     private static final AtomicIntegerFieldUpdater<LoopLane> SCHEDULED =
             AtomicIntegerFieldUpdater.newUpdater(LoopLane.class, "scheduled");
+    private static final AtomicIntegerFieldUpdater<LoopLane> RUNS =
+            AtomicIntegerFieldUpdater.newUpdater(LoopLane.class, "runs");
 
     private final ReplicaHost.HaltingLane lane;
     private final Inbox inbox;
@@ -25,6 +27,7 @@ public final class LoopLane {
 
     private volatile boolean awaitsPass;
 
+    private volatile int runs;
     private volatile boolean stopped;
 
     /** Where the loop runs. */
@@ -78,6 +81,20 @@ public final class LoopLane {
         }
     }
 
+    /** Returns the number of the current run, or of the last one. */
+    int runNumber() {
+        return runs;
+    }
+
+    /** Adds an input that can wait for the run after the given one. If that has begun already, runs the loop. Any thread. */
+    void submitForRunAfter(int runNumber, Inbox.Input input) {
+        // In this order, either the next run finds the input, or this thread finds the run.
+        inbox.add(input);
+        if (runs != runNumber) {
+            wake(Place.HERE);
+        }
+    }
+
     /** Schedules a run, unless one is scheduled. Any thread. */
     public void wake(Place place) {
 
@@ -119,6 +136,7 @@ public final class LoopLane {
     }
 
     private void run() {
+        RUNS.lazySet(this, runs + 1);
         scheduled = 0;
         if (!stopped) {
             step.run();

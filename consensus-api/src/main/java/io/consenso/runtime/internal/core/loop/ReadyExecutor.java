@@ -4,13 +4,17 @@ package io.consenso.runtime.internal.core.loop;
 
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.log.DiskLag;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
+import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,7 +41,7 @@ public final class ReadyExecutor<M> {
     private final Consumer<Throwable> writeFailed;
     private @Nullable List<FrameSender.Prepared<?>> ofTasks;
 
-    ReadyExecutor(ReplicaLoop<M> loop, Consumer<Throwable> writeFailed) {
+    ReadyExecutor(ReplicaLoop<M> loop, DiskLag lag, Consumer<Throwable> writeFailed) {
         this.writeFailed = writeFailed;
         log = loop.log();
         frames = loop.frames();
@@ -48,7 +52,8 @@ public final class ReadyExecutor<M> {
         protocol = loop.setup().engine();
         encoding = protocol.codec()::encode;
         preparingNow = message -> prepare(message, log.durableCount());
-        notices = new CommitNotices<>(protocol, frames);
+        notices =
+                new CommitNotices<>(protocol, frames, lag, loop.context().node().awakeGroups());
     }
 
     void execute(Ready<M> ready, long nowNanos) {
@@ -99,11 +104,36 @@ public final class ReadyExecutor<M> {
         long batch = ready.batch();
         long count = log.writeCount();
         boolean engineWrote = !ready.persist().isEmpty();
+        int run = lane.runNumber();
+        boolean canWait = isAnsweredSoon(ready, change.entries());
         // A leader handles the answers of its followers while it writes.
         log.write(change, current.progress().role() == Role.LEADER, writeFailed, () -> {
             frames.send(promises);
-            lane.submit(() -> persisted(batch, count, engineWrote));
+            Inbox.Input report = () -> persisted(batch, count, engineWrote);
+            if (canWait) {
+                lane.submitForRunAfter(run, report);
+            } else {
+                lane.submit(report);
+            }
         });
+    }
+
+    /**
+     * Returns whether the end of this write commits nothing until a peer answers: a leader needs an acknowledgement, and a
+     * follower the commit index. The run for that answer then also reports the write, which saves one run on each replica.
+     * Long entries are reported at once, because other groups may wait for their memory.
+     */
+    private boolean isAnsweredSoon(Ready<M> ready, List<Entry> entries) {
+        Progress progress = ready.progress();
+        if (entries.size() != 1
+                || entries.get(0).index() <= progress.commitIndex()
+                || entries.get(0).kind() != Entry.Kind.COMMANDS
+                || entries.get(0).size() > MemoryBudget.GUARANTEED_BYTES) {
+            return false;
+        }
+        return progress.role() == Role.LEADER
+                ? !ready.sendNow().isEmpty() && protocol.writeQuorum(progress.membership()) > 1
+                : progress.role() == Role.FOLLOWER && !ready.sendAfterPersist().isEmpty();
     }
 
     private void persisted(long batch, long count, boolean engineWrote) {

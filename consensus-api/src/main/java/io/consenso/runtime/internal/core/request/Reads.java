@@ -267,7 +267,7 @@ public final class Reads {
         return hasCancelled;
     }
 
-    /** {@link ClientServer} stops counting a query when it has failed. */
+    /** {@code ClientServer} stops counting a query when it has failed. */
     private void keepCounting(Read read) {
         if (read.isRemote() && !read.hasLeft && !read.isOverdue) {
             read.isOverdue = true;

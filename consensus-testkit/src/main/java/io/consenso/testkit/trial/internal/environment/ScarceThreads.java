@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.environment;
 
+import io.consenso.runtime.internal.core.AuditingHost;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.ForwardingHost;
 import java.util.function.BooleanSupplier;
@@ -11,7 +12,7 @@ import java.util.function.BooleanSupplier;
  * This affects only tasks of this host, not the application or the transport. An error that a task throws ends only
  * this task, as on {@link Host#system()}.
  */
-final class ScarceThreads extends ForwardingHost {
+final class ScarceThreads extends ForwardingHost implements AuditingHost {
     /** Whether this thread runs a task of this host. */
     private static final ThreadLocal<Boolean> IN_TASK = ThreadLocal.withInitial(() -> false);
 

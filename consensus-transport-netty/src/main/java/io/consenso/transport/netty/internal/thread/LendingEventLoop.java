@@ -34,6 +34,9 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     /** Each task costs a pass over the sockets, and a thread of its own if an earlier task blocks. */
     private static final int WAITING_TASKS_MAX = 4;
 
+    /** With more tasks than that, the threads of the lanes are awake anyway. Lending would only delay the sockets. */
+    private static final long CROWDED_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
+
     private final Executor threads;
     private final Object lock = new Object();
 
@@ -131,7 +134,11 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
             if (second == null || substitute != null || isEnded || System.nanoTime() - lendAgainAtNanos < 0) {
                 return false;
             }
-            return lent.size() < WAITING_TASKS_MAX && lent.add(task);
+            if (lent.size() == WAITING_TASKS_MAX) {
+                lendAgainAtNanos = System.nanoTime() + CROWDED_PAUSE_NANOS;
+                return false;
+            }
+            return lent.add(task);
         }
     }
 
