@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     private static final long CROWDED_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
 
     private final Executor threads;
+    private final LongSupplier clock;
     private final Object lock = new Object();
 
     /** The second thread, when it is ready. */
@@ -57,11 +59,13 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
 
     // First thread only.
     private @Nullable Thread first;
-    private long lendAgainAtNanos = System.nanoTime();
+    private long lendAgainAtNanos;
 
-    private LendingEventLoop(IoEventLoopGroup parent, Executor threads, IoHandlerFactory io) {
+    LendingEventLoop(@Nullable IoEventLoopGroup parent, Executor threads, IoHandlerFactory io, LongSupplier clock) {
         super(parent, threads, io);
         this.threads = threads;
+        this.clock = clock;
+        lendAgainAtNanos = clock.getAsLong();
     }
 
     /** A group of such event loops. */
@@ -81,7 +85,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
 
         @Override
         protected IoEventLoop newChild(Executor threads, IoHandlerFactory io, Object... unused) {
-            return new LendingEventLoop(this, threads, io);
+            return new LendingEventLoop(this, threads, io, System::nanoTime);
         }
     }
 
@@ -131,11 +135,11 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
 
     private boolean lend(Runnable task) {
         synchronized (lock) {
-            if (second == null || substitute != null || isEnded || System.nanoTime() - lendAgainAtNanos < 0) {
+            if (second == null || substitute != null || isEnded || clock.getAsLong() - lendAgainAtNanos < 0) {
                 return false;
             }
             if (lent.size() == WAITING_TASKS_MAX) {
-                lendAgainAtNanos = System.nanoTime() + CROWDED_PAUSE_NANOS;
+                lendAgainAtNanos = clock.getAsLong() + CROWDED_PAUSE_NANOS;
                 return false;
             }
             return lent.add(task);
@@ -166,7 +170,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
         synchronized (lock) {
             Runnable task = lent.poll();
             if (task != null) {
-                lentAtNanos = System.nanoTime();
+                lentAtNanos = clock.getAsLong();
                 lendings++;
                 isTakenBack = false;
                 substitute = second;
@@ -181,7 +185,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     /** Continues on the first thread, as soon as the second one has finished its pass. */
     private void takeBack() {
         synchronized (lock) {
-            long took = System.nanoTime() - lentAtNanos;
+            long took = clock.getAsLong() - lentAtNanos;
             if (took >= BLOCKED_NANOS) {
                 // More tasks of this kind may follow, and changing the thread takes time.
                 long skipped = Math.min(lentAtNanos - lendAgainAtNanos, SKIPPED_PAUSE_NANOS);
@@ -233,7 +237,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
         synchronized (lock) {
             long seen = lendings;
             while (!isEnded) {
-                if (!isTakenBack && System.nanoTime() - lentAtNanos >= BLOCKED_NANOS) {
+                if (!isTakenBack && clock.getAsLong() - lentAtNanos >= BLOCKED_NANOS) {
                     runOthersElsewhere();
                     isSubstituteRunning = true;
                     return true;

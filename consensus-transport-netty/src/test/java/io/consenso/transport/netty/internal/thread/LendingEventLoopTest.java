@@ -12,12 +12,16 @@ import io.consenso.transport.netty.Await;
 import io.consenso.transport.netty.Cluster;
 import io.consenso.transport.netty.NoLeaks;
 import io.consenso.transport.netty.Recorder;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.ThreadPerTaskExecutor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +136,40 @@ class LendingEventLoopTest {
         send("g");
         Await.sure("close returns", () -> closed.getCount() == 0);
         Await.sure("the connection ends", () -> !cluster.get(A).isConnected(B));
+    }
+
+    @Test
+    void tooManyTasksAtOncePauseTheLending() {
+        AtomicLong nanos = new AtomicLong();
+        var threads = new ThreadPerTaskExecutor(new LoopThread.Factory("crowded"));
+        var loop = new LendingEventLoop(null, threads, NioIoHandler.newFactory(), nanos::get);
+        try {
+            Await.sure("the event loop is ready", () -> offer(loop, 1) == 1);
+            assertThat(offer(loop, 4)).isEqualTo(4);
+            assertThat(offer(loop, 5)).isEqualTo(4);
+
+            nanos.set(TimeUnit.MILLISECONDS.toNanos(49));
+            assertThat(offer(loop, 1)).isZero();
+            nanos.set(TimeUnit.MILLISECONDS.toNanos(50));
+            assertThat(offer(loop, 1)).isOne();
+        } finally {
+            Await.sure("the event loop ends", loop.shutdownGracefully(0, 0, TimeUnit.SECONDS)::isDone);
+        }
+    }
+
+    /** Offers tasks in one pass. Returns how many were accepted, when they have run and the thread is back. */
+    private static int offer(LendingEventLoop loop, int tasks) {
+        AtomicInteger accepted = new AtomicInteger();
+        AtomicInteger ran = new AtomicInteger();
+        Runnable offering = () -> {
+            for (int i = 0; i < tasks; i++) {
+                accepted.addAndGet(((LoopThread) Thread.currentThread()).lend(ran::incrementAndGet) ? 1 : 0);
+            }
+        };
+        Await.sure("the tasks are offered", loop.submit(offering)::isDone);
+        Await.sure("the tasks run", () -> ran.get() == accepted.get());
+        Await.sure("the thread is back", loop.submit(() -> {})::isDone);
+        return accepted.get();
     }
 
     private void awaitRelease() {
