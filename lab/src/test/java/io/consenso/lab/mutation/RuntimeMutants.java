@@ -73,7 +73,7 @@ final class RuntimeMutants {
                         "write-reported-when-handed-over",
                         "A write is reported to the engine only when it is on disk.",
                         "ReadyExecutor",
-                        "lane.submit(() -> persisted(batch, count, engineWrote)); });",
+                        "if (canWait) { lane.submitForRunAfter(run, report); } else { lane.submit(report); } });",
                         "}); lane.submit(() -> persisted(batch, count, engineWrote));"),
                 mutant(
                         "log-lane-reports-before-it-writes",

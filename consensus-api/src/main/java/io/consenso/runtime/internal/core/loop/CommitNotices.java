@@ -18,9 +18,12 @@ import java.util.function.Function;
  * Sends the messages of the engine, but delays commit notices while new entries always follow them at once. The entries
  * then replace the notices, and a command wakes each follower once instead of twice. Loop lane only.
  *
- * <p>If new entries have followed 128 notices in a row within 5 ms, the next notices are delayed by up to 5 ms. Any
- * other message to a peer sends the notice first, so linearizable queries do not wait. A forwarded command ends the
- * series, because its sender waits for the notice. Multi-Paxos with quorum reads delays no notice.
+ * <p>If new entries have followed 128 notices in a row in time, the next notices are delayed by up to that time. It is
+ * 0.5 ms for each awake group of the node, or four times the duration of a recent commit if that is shorter, but at
+ * least 5 ms. With 64 groups and commits of 6 ms, for example, it is 24 ms.
+ *
+ * <p>Any other message to a peer sends the notice first, so linearizable queries do not wait. A forwarded command ends
+ * the series, because its sender waits for the notice. Multi-Paxos with quorum reads delays no notice.
  *
  * @param <M> the engine's message type
  */

@@ -97,7 +97,6 @@ public final class LoopLane {
 
     /** Schedules a run, unless one is scheduled. Any thread. */
     public void wake(Place place) {
-
         if ((place == Place.AFTER_PASS && tryAwaitPass()) || !trySchedule()) {
             return;
         }
@@ -136,6 +135,7 @@ public final class LoopLane {
     }
 
     private void run() {
+        // The volatile store that follows keeps this one before the reads of the inbox.
         RUNS.lazySet(this, runs + 1);
         scheduled = 0;
         if (!stopped) {

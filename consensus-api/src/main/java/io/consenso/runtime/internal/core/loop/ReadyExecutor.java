@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.loop;
 
+import io.consenso.Membership;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
-import io.consenso.runtime.internal.core.log.DiskLag;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.wire.DigestSample;
@@ -17,6 +17,8 @@ import io.consenso.spi.Log;
 import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the engine's message type
  */
 public final class ReadyExecutor<M> {
+    /** The unreported writes of all groups together keep about one in this many bytes of the share for unsynced entries. */
+    private static final int UNREPORTED_SHARE_DIVISOR = 16;
+
     private final ReplicaLog log;
     private final FrameSender frames;
     private final LoopLane lane;
@@ -39,9 +44,15 @@ public final class ReadyExecutor<M> {
     private final Function<Ready.Send<M>, FrameSender.Prepared<M>> preparingNow;
     private final CommitNotices<M> notices;
     private final Consumer<Throwable> writeFailed;
+    private final AtomicInteger awakeGroups;
+    private final long unreportedBytesMax;
     private @Nullable List<FrameSender.Prepared<?>> ofTasks;
 
-    ReadyExecutor(ReplicaLoop<M> loop, DiskLag lag, Consumer<Throwable> writeFailed) {
+    // The last argument and result of needsAcknowledgement.
+    private @Nullable Membership checkedMembers;
+    private boolean needsAcknowledgement;
+
+    ReadyExecutor(ReplicaLoop<M> loop, Consumer<Throwable> writeFailed) {
         this.writeFailed = writeFailed;
         log = loop.log();
         frames = loop.frames();
@@ -52,12 +63,13 @@ public final class ReadyExecutor<M> {
         protocol = loop.setup().engine();
         encoding = protocol.codec()::encode;
         preparingNow = message -> prepare(message, log.durableCount());
-        notices =
-                new CommitNotices<>(protocol, frames, lag, loop.context().node().awakeGroups());
+        awakeGroups = loop.context().node().awakeGroups();
+        unreportedBytesMax =
+                loop.context().node().budget().bytesMax(MemoryBudget.Use.UNSYNCED) / UNREPORTED_SHARE_DIVISOR;
+        notices = new CommitNotices<>(protocol, frames, loop.lag(), awakeGroups);
     }
 
     void execute(Ready<M> ready, long nowNanos) {
-
         tasks.beforeMessages(ready, nowNanos);
         Log.Batch change = log.append(ready);
         notices.send(ready.sendNow(), preparingNow, nowNanos);
@@ -119,21 +131,42 @@ public final class ReadyExecutor<M> {
     }
 
     /**
-     * Returns whether the end of this write commits nothing until a peer answers: a leader needs an acknowledgement, and a
+     * Returns whether the end of this write changes nothing until a peer answers: a leader needs an acknowledgement, and a
      * follower the commit index. The run for that answer then also reports the write, which saves one run on each replica.
-     * Long entries are reported at once, because other groups may wait for their memory.
+     * The answer may be lost, so no request of any group may depend on the report alone.
      */
     private boolean isAnsweredSoon(Ready<M> ready, List<Entry> entries) {
         Progress progress = ready.progress();
         if (entries.size() != 1
                 || entries.get(0).index() <= progress.commitIndex()
                 || entries.get(0).kind() != Entry.Kind.COMMANDS
-                || entries.get(0).size() > MemoryBudget.GUARANTEED_BYTES) {
+                || isMemoryNeeded(entries.get(0).size())) {
             return false;
         }
         return progress.role() == Role.LEADER
-                ? !ready.sendNow().isEmpty() && protocol.writeQuorum(progress.membership()) > 1
+                ? !ready.sendNow().isEmpty() && needsAcknowledgement(progress.membership())
                 : progress.role() == Role.FOLLOWER && !ready.sendAfterPersist().isEmpty();
+    }
+
+    /** Returns whether other entries may wait for the memory of this one. It counts as unsynced until the report. */
+    private boolean isMemoryNeeded(long entryBytes) {
+        return entryBytes > MemoryBudget.GUARANTEED_BYTES
+                || entryBytes * awakeGroups.get() > unreportedBytesMax
+                || log.tail().isFullWith(0);
+    }
+
+    /**
+     * Returns whether a leader can do nothing with its own copy of an entry. That copy may be a quorum, also of the next
+     * voters during a change. And a witness gets an entry only after a voter with data has stored it.
+     */
+    private boolean needsAcknowledgement(Membership members) {
+        if (!Objects.equals(members, checkedMembers)) {
+            checkedMembers = members;
+            needsAcknowledgement = protocol.writeQuorum(members) > 1
+                    && members.change().isEmpty()
+                    && members.witnesses().isEmpty();
+        }
+        return needsAcknowledgement;
     }
 
     private void persisted(long batch, long count, boolean engineWrote) {

@@ -110,7 +110,7 @@ public final class ReplicaLoop<M> {
         batcher = new ProposalBatcher(context, setup, lane, requests, apply, memory, current, holds);
         forwarder = new Forwarder(context, requests, wake);
         end = new LoopEnd(this, memory, readAhead);
-        executor = new ReadyExecutor<>(this, lag, end::writeFailed);
+        executor = new ReadyExecutor<>(this, end::writeFailed);
         router = new FrameRouter<>(this, memory);
     }
 
