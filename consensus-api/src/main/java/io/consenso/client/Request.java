@@ -49,7 +49,7 @@ abstract class Request<T> extends Callback {
     }
 
     @Override
-    protected final Object target() {
+    protected final CompletableFuture<T> target() {
         return future;
     }
 

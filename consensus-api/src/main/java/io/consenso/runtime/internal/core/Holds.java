@@ -31,7 +31,12 @@ public final class Holds {
         /** Entries are applied, but the state answers no query, and a leader prepares no entry from it. */
         SERVING,
         /** Queries do not rely on the leader's lease, whose renewal may write to the log. They ask a quorum. */
-        LEASE_READS
+        LEASE_READS;
+
+        @SuppressWarnings("EnumOrdinal") // the bits are neither stored nor sent
+        private int bit() {
+            return 1 << ordinal();
+        }
     }
 
     /** One reason to hold work back. After releasing it, its owner must wake the lane whose work has waited. */
@@ -70,7 +75,7 @@ public final class Holds {
     }
 
     public boolean isHeld(Scope scope) {
-        return (heldScopes & (1 << scope.ordinal())) != 0;
+        return (heldScopes & scope.bit()) != 0;
     }
 
     private synchronized void update(Hold changed) {
@@ -81,7 +86,7 @@ public final class Holds {
         }
         int scopes = 0;
         for (Hold hold : now) {
-            scopes |= 1 << hold.scope.ordinal();
+            scopes |= hold.scope.bit();
         }
         taken = now;
         heldScopes = scopes;

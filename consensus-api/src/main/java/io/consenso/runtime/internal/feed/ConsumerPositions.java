@@ -89,7 +89,7 @@ public final class ConsumerPositions {
     }
 
     /** Applies a change in the entry with this index. */
-    void apply(long index, ConsumerChange change) {
+    public void apply(long index, ConsumerChange change) {
         String name = change.getName();
         Map<String, Stored> next = new TreeMap<>(table);
         Stored before = next.get(name);

@@ -85,8 +85,8 @@ public record SnapshotPolicy(ReplicaOptions options, double shift) {
         } else if (reason == Reason.NONE || is.test(Fact.IN_PROGRESS)) {
             return Decision.WAIT;
         }
-        boolean disturbsPeer = reason == Reason.REQUEST || reason == Reason.CLOSE
-                ? is.test(Fact.PEER_FETCHES) && !is.test(Fact.STORAGE_WAITS)
+        boolean disturbsPeer = (reason == Reason.REQUEST || reason == Reason.CLOSE)
+                ? (is.test(Fact.PEER_FETCHES) && !is.test(Fact.STORAGE_WAITS))
                 : is.test(Fact.PEER_CATCHES_UP);
         if (reason == Reason.CLOSE) {
             boolean isUseful = !disturbsPeer && !is.test(Fact.UNCHANGED) && !is.test(Fact.LARGE);
