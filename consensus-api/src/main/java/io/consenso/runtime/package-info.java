@@ -53,7 +53,6 @@
  * the requests of these callbacks.
  *
  * <p>A busy leader delays the news of a commit, so a follower can apply the last command of a series up to 5 ms later.
- * If more than ten groups of its node are awake, the limit is 0.5 ms for each of them.
  * Only queries with {@code ReadMode.atLeast} or {@code LOCAL} notice that. A call of {@code consenso} takes half a
  * second longer if a member must forward it.
  *

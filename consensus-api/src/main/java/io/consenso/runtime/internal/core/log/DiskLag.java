@@ -105,8 +105,4 @@ public final class DiskLag {
         return nowNanos - log.hangingNanos(nowNanos);
     }
 
-    /** Returns how long a recent entry of this leader took to commit; negative if it has committed none. */
-    public long commitNanos() {
-        return commitNanos;
-    }
 }

@@ -5,32 +5,25 @@ package io.consenso.runtime.internal.core.loop;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
-import io.consenso.runtime.internal.core.log.DiskLag;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
  * Sends the messages of the engine, but delays commit notices while new entries always follow them at once. The entries
  * then replace the notices, and a command wakes each follower once instead of twice. Loop lane only.
  *
- * <p>If new entries have followed 128 notices in a row in time, the next notices are delayed by up to that time. It is
- * 0.5 ms for each awake group of the node, or four times the duration of a recent commit if that is shorter, but at
- * least 5 ms. With 64 groups and commits of 6 ms, for example, it is 24 ms.
- *
- * <p>Any other message to a peer sends the notice first, so linearizable queries do not wait. A forwarded command ends
- * the series, because its sender waits for the notice. Multi-Paxos with quorum reads delays no notice.
+ * <p>If new entries have followed 128 notices in a row within 5 ms, the next notices are delayed by up to 5 ms. Any
+ * other message to a peer sends the notice first, so linearizable queries do not wait. A forwarded command ends the
+ * series, because its sender waits for the notice. Multi-Paxos with quorum reads delays no notice.
  *
  * @param <M> the engine's message type
  */
 final class CommitNotices<M> {
-    private static final long DELAY_NANOS_MIN = Duration.ofMillis(5).toNanos();
-    private static final long DELAY_NANOS_PER_GROUP = DELAY_NANOS_MIN / 10;
-    private static final int DELAY_COMMITS = 4;
+    private static final long DELAY_NANOS_MAX = Duration.ofMillis(5).toNanos();
 
     /**
      * Notices are delayed after entries have followed this many of them in time. So a client that waits for a follower
@@ -42,8 +35,6 @@ final class CommitNotices<M> {
 
     private final EngineFactory<M> engine;
     private final FrameSender frames;
-    private final DiskLag lag;
-    private final AtomicInteger awakeGroups;
     private final Map<PeerId, FrameSender.Prepared<M>> delayed = new LinkedHashMap<>();
     private boolean isDelaying;
     private int series;
@@ -54,9 +45,7 @@ final class CommitNotices<M> {
     /** The series ends at this time, unless entries follow the last notice. */
     private long dueAtNanos = NEVER;
 
-    CommitNotices(EngineFactory<M> engine, FrameSender frames, DiskLag lag, AtomicInteger awakeGroups) {
-        this.lag = lag;
-        this.awakeGroups = awakeGroups;
+    CommitNotices(EngineFactory<M> engine, FrameSender frames) {
         this.engine = engine;
         this.frames = frames;
     }
@@ -76,7 +65,7 @@ final class CommitNotices<M> {
             FrameSender.Prepared<M> frame = preparing.apply(messages.get(i));
             FrameSender.Prepared<M> notice = !isDelaying ? null : delayed.remove(frame.to());
             if (engine.isCommitNotice(message)) {
-                dueAtNanos = Math.min(dueAtNanos, nowNanos + delayNanos());
+                dueAtNanos = Math.min(dueAtNanos, nowNanos + DELAY_NANOS_MAX);
                 if (series == SERIES_MIN && !isAwaited) {
                     delayed.put(frame.to(), frame);
                     isDelaying = true;
@@ -98,16 +87,6 @@ final class CommitNotices<M> {
             // Some peers may get no entries, for example the learners of Multi-Paxos.
             sendDelayed();
         }
-    }
-
-    /**
-     * Returns how long a notice may wait. When many groups keep a node busy, the next command of a caller queues behind all
-     * of them, and a timer for each notice would add to that load. So the wait grows, but only with the time of a commit.
-     */
-    private long delayNanos() {
-        return Math.max(
-                DELAY_NANOS_MIN,
-                Math.min(DELAY_COMMITS * lag.commitNanos(), DELAY_NANOS_PER_GROUP * awakeGroups.get()));
     }
 
     /** Sends the delayed notices, and the next ones without delay. Call it when a follower waits for them. */

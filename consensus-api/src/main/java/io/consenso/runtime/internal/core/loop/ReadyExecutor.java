@@ -66,7 +66,7 @@ public final class ReadyExecutor<M> {
         awakeGroups = loop.context().node().awakeGroups();
         unreportedBytesMax =
                 loop.context().node().budget().bytesMax(MemoryBudget.Use.UNSYNCED) / UNREPORTED_SHARE_DIVISOR;
-        notices = new CommitNotices<>(protocol, frames, loop.lag(), awakeGroups);
+        notices = new CommitNotices<>(protocol, frames);
     }
 
     void execute(Ready<M> ready, long nowNanos) {

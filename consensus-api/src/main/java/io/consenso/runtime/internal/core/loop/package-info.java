@@ -15,8 +15,7 @@
  * </ul>
  *
  * <p>A transport that still polls needs no wake-up. The next entry replaces the commit notice. Every 5 ms, the timer
- * for that notice fires, and the second thread of each transport looks for a blocked task. With many
- * busy groups, {@code CommitNotices} waits longer.
+ * for that notice fires, and the second thread of each transport looks for a blocked task.
  *
  * <p>The end of a short write usually causes no run of the loop. Its report waits in the inbox for the next run, which
  * an acknowledgement causes on the leader, and a commit notice or the next entry on a follower. {@code ReadyExecutor}

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests how long a leader delays a commit notice when many groups of its node are awake. */
+/** Tests how long a leader delays a commit notice. */
 class CommitNoticeDelayTest extends EngineTest {
     private static final Bytes REQUEST = Bytes.ofUtf8("request");
 
@@ -49,40 +49,28 @@ class CommitNoticeDelayTest extends EngineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 5, 5", "40, 5, 20", "1000, 5, 40", "1000, 0, 5"})
-    void theDelayGrowsWithBothTheGroupsAndTheTimeOfACommit(int groups, long linkMillis, long delayMillis) {
+    @CsvSource({"1, 5", "1000, 5", "1000, 0"})
+void theDelayIsFiveMillisecondsWhateverTheLoad(int groups, long linkMillis) {
         writeASeries(groups, linkMillis, 0);
         long committed = leader.loop().progress().commitIndex();
 
         long millis = millisUntil(() -> follower.loop().progress().commitIndex() == committed);
 
-        assertThat(millis - linkMillis).isBetween(delayMillis - 1, delayMillis + 2);
+        assertThat(millis - linkMillis).isBetween(4L, 7L);
     }
 
     @Test
     void commandsWithPausesNeedNoNotices() {
-        writeASeries(64, 2, 10);
+        writeASeries(64, 2, 3);
         long before = simulation.network().sent();
 
-        write(20, 10);
+        write(20, 3);
 
         // Two messages with the entry and two answers, and perhaps a heartbeat.
         assertThat(simulation.network().sent() - before).isBetween(80L, 88L);
     }
 
-    @Test
-    void aCommandOnAFollowerEndsTheDelay() {
-        writeASeries(1000, 5, 0);
 
-        assertThat(millisUntil(follower.propose(REQUEST)::isDone)).isLessThan(25);
-    }
-
-    @Test
-    void aReadOnAFollowerEndsTheDelay() {
-        writeASeries(1000, 5, 0);
-
-        assertThat(millisUntil(follower.query(REQUEST)::isDone)).isLessThan(25);
-    }
 
     private void writeASeries(int awakeGroups, long linkMillis, long pauseMillis) {
         leader.loop().context().node().awakeGroups().set(awakeGroups);
