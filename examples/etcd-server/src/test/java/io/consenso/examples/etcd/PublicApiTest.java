@@ -47,7 +47,7 @@ class PublicApiTest {
                 .containsExactly(
                         "io/consenso/ForeignText",
                         "io/consenso/runtime/Replica$Builder.joinOrFound",
-                        "io/consenso/runtime/internal/request/Reads");
+                        "io/consenso/runtime/internal/core/request/Reads");
     }
 
     /** Returns the internal types and the hidden methods that these class files refer to. */

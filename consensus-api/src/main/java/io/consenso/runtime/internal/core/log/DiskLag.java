@@ -104,5 +104,4 @@ public final class DiskLag {
     private long lastMoveOfDisk(long nowNanos) {
         return nowNanos - log.hangingNanos(nowNanos);
     }
-
 }

@@ -50,7 +50,7 @@ class CommitNoticeDelayTest extends EngineTest {
 
     @ParameterizedTest
     @CsvSource({"1, 5", "1000, 5", "1000, 0"})
-void theDelayIsFiveMillisecondsWhateverTheLoad(int groups, long linkMillis) {
+    void theDelayIsFiveMillisecondsWhateverTheLoad(int groups, long linkMillis) {
         writeASeries(groups, linkMillis, 0);
         long committed = leader.loop().progress().commitIndex();
 
@@ -60,7 +60,7 @@ void theDelayIsFiveMillisecondsWhateverTheLoad(int groups, long linkMillis) {
     }
 
     @Test
-    void commandsWithPausesNeedNoNotices() {
+    void commandsWithShortPausesNeedNoNotices() {
         writeASeries(64, 2, 3);
         long before = simulation.network().sent();
 
@@ -69,8 +69,6 @@ void theDelayIsFiveMillisecondsWhateverTheLoad(int groups, long linkMillis) {
         // Two messages with the entry and two answers, and perhaps a heartbeat.
         assertThat(simulation.network().sent() - before).isBetween(80L, 88L);
     }
-
-
 
     private void writeASeries(int awakeGroups, long linkMillis, long pauseMillis) {
         leader.loop().context().node().awakeGroups().set(awakeGroups);
