@@ -62,7 +62,8 @@ public final class Outcomes implements StatePart {
         apply = loop.apply();
         log = loop.log().tail();
         hasAdmission = apply.replication().newAdmission(context.name()).isPresent();
-        guard = new DivergenceGuard(tolerance(context.options(), isPlain() && !context.countsOnSeals()));
+        guard = new DivergenceGuard(
+                tolerance(context.options(), isPlain() && !context.implied().countsOnSeals()));
         seals = new Seals(context, guard, replay, comparison::mismatchChanged);
         preview = new SealPreview(context.name(), digest, replay, seals);
     }

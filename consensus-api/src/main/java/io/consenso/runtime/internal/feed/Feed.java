@@ -70,7 +70,7 @@ public final class Feed {
         var files = new OverflowFiles(context.storage(), context.group());
         var retention = new RetentionBytes(
                 context.options(),
-                context.defaultRetentionBytes(),
+                context.implied().defaultRetentionBytes(),
                 () -> context.storage().stateDisk().availableBytes());
         store = new EventStore(
                 context.name(), context.options(), retention, context.host(), lane, this::hasReaders, files);

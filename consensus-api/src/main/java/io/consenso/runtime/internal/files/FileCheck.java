@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -44,7 +45,8 @@ public final class FileCheck {
     private final DirectoryStore store;
     private final Host host;
     private final Host.Lane lane;
-    private final Events events;
+    private final Supplier<Future<?>> takeSnapshot;
+    private final Consumer<String> onStateDamaged;
     private final long intervalNanos;
     private Future<?> replacing = CompletableFuture.completedFuture(null);
     private long inspectionNanos = INSPECTION_NANOS;
@@ -57,20 +59,22 @@ public final class FileCheck {
 
     private @Nullable FileReading reading;
 
-    /** Receives the findings. */
-    public interface Events {
-        /** Takes a new snapshot to replace a damaged one. */
-        Future<?> replace();
-
-        /** The state shares a damaged file, so the snapshot of a peer must replace it. */
-        void stateDamaged(String cause);
-    }
-
-    public FileCheck(DirectoryStore store, Host host, Host.Lane lane, Events events) {
+    /**
+     * Creates the check. It is idle until {@link #start}.
+     *
+     * @param onStateDamaged learns that the state shares a damaged file, so the snapshot of a peer must replace it
+     */
+    public FileCheck(
+            DirectoryStore store,
+            Host host,
+            Host.Lane lane,
+            Supplier<Future<?>> takeSnapshot,
+            Consumer<String> onStateDamaged) {
         this.store = store;
         this.host = host;
         this.lane = lane;
-        this.events = events;
+        this.takeSnapshot = takeSnapshot;
+        this.onStateDamaged = onStateDamaged;
         intervalNanos = TimeUnit.NANOSECONDS.convert(store.files().disk().checkInterval());
     }
 
@@ -116,7 +120,7 @@ public final class FileCheck {
     private void repair() {
         Optional<String> inState = store.damage().inState();
         if (inState.isPresent()) {
-            events.stateDamaged(inState.get());
+            onStateDamaged.accept(inState.get());
         } else if (store.damage().inSnapshot().isPresent()) {
             replace();
         }
@@ -124,7 +128,7 @@ public final class FileCheck {
 
     private void replace() {
         if (replacing.isDone()) {
-            replacing = events.replace();
+            replacing = takeSnapshot.get();
         }
     }
 

@@ -111,20 +111,8 @@ public final class ReplicaContext {
         return problems;
     }
 
-    public boolean hasDefaultTrailing() {
-        return implied.hasDefaultTrailing();
-    }
-
-    public OptionalLong defaultRetentionBytes() {
-        return implied.defaultRetentionBytes();
-    }
-
-    public boolean countsOnSeals() {
-        return implied.countsOnSeals();
-    }
-
-    public boolean postponesSnapshots() {
-        return implied.postponesSnapshots();
+    public ImpliedOptions implied() {
+        return implied;
     }
 
     public static ConsensusException.Halted closedFault() {

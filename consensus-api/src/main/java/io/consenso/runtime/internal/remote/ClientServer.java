@@ -71,17 +71,15 @@ public final class ClientServer implements Transport.Receiver {
     private final Map<CompletableFuture<Bytes>, PeerId> timedQueries = new ConcurrentHashMap<>();
 
     public ClientServer(
-            ReplicaContext context,
             ServedReplica replica,
             ReplicaLoop<?> loop,
-            RemoteSessions sessions,
             SnapshotServer snapshots,
             MemberCalls members,
             Optional<Admission> admission) {
-        this.context = context;
+        context = loop.context();
         this.replica = replica;
         this.loop = loop;
-        this.sessions = sessions;
+        sessions = loop.requests().remote();
         this.snapshots = snapshots;
         this.members = members;
         admin = new AdminCalls(context, replica);

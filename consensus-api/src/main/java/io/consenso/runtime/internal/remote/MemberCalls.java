@@ -69,8 +69,8 @@ public final class MemberCalls implements Transport.Receiver {
         }
     }
 
-    public MemberCalls(ReplicaContext context, ServedReplica replica, ReplicaLoop<?> loop) {
-        this.context = context;
+    public MemberCalls(ServedReplica replica, ReplicaLoop<?> loop) {
+        context = loop.context();
         this.loop = loop;
         this.replica = replica;
         admin = new AdminCalls(context, replica);

@@ -39,7 +39,6 @@ import org.slf4j.Logger;
 final class ReplicaAssembly {
     private static final Logger LOG = ForeignText.logger(ReplicaAssembly.class);
 
-    final ReplicaLog log;
     final LocalRequests requests;
     final VirtualCallers virtualCallers;
     final ApplyLane apply;
@@ -90,8 +89,7 @@ final class ReplicaAssembly {
                 options.cacheBytes(),
                 options.unsyncedBytesMax(),
                 context.node().cachedBytes());
-        log = new ReplicaLog(context, state, tail);
-        loop = new ReplicaLoop<>(context, setup, replication, log);
+        loop = new ReplicaLoop<>(context, setup, replication, new ReplicaLog(context, state, tail));
         requests = loop.requests();
         apply = loop.apply();
         submitting = context.host().lightLane(context.name() + "-callers");
@@ -120,12 +118,11 @@ final class ReplicaAssembly {
     }
 
     private void connect(ServedReplica served) {
-        MemberCalls members = new MemberCalls(context, served, loop);
+        MemberCalls members = new MemberCalls(served, loop);
         members.start();
         calls = Optional.of(members);
         clients = context.options().servesClients()
-                ? Optional.of(new ClientServer(
-                        context, served, loop, requests.remote(), snapshots.server(), members, admission))
+                ? Optional.of(new ClientServer(served, loop, snapshots.server(), members, admission))
                 : Optional.empty();
         clients.ifPresent(server -> context.node().addresses().clients().serve(context.group(), server));
         try {
@@ -191,7 +188,8 @@ final class ReplicaAssembly {
     }
 
     private boolean mayTakeLastSnapshot(CloseWait wait) {
-        boolean reliesOnLog = context.postponesSnapshots() && store.latest().isEmpty();
+        boolean reliesOnLog =
+                context.implied().postponesSnapshots() && store.latest().isEmpty();
         boolean canWait = !skipsLastSnapshot && wait.hasTimeForSnapshot() && !requests.isBatch();
         boolean isHealthy = loop.end().fault().isEmpty()
                 && features.space.refusal().isEmpty()

@@ -272,9 +272,9 @@ public final class RunningReplica implements ServedReplica {
                 progress.membership(),
                 version(),
                 requests.count() + parts.virtualCallers.count(),
-                parts.log.tail().unsyncedBytes(),
+                loop.log().tail().unsyncedBytes(),
                 loop.router().framesDropped(),
-                parts.log.latency(),
+                loop.log().latency(),
                 apply.latency(),
                 loop.end().fault());
     }

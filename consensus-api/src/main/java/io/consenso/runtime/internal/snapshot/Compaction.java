@@ -65,7 +65,7 @@ final class Compaction {
     Taken describe(SnapshotMeta meta, LogRetention kept) {
         long stateBytes = snapshots.store().latest().map(Stored::length).orElse(0L);
         LongSupplier availableBytes = () -> context.storage().stateDisk().availableBytes();
-        long bytesMax = kept.bytesMax(context.hasDefaultTrailing(), stateBytes, availableBytes);
+        long bytesMax = kept.bytesMax(context.implied().hasDefaultTrailing(), stateBytes, availableBytes);
         return new Taken(meta, kept, bytesMax, snapshots.server().servedIndex(kept.servedFrom()));
     }
 

@@ -26,13 +26,15 @@ final class Installation {
     private final Host.Lane lane;
     private final LocalRequests requests;
     private final ApplyLane apply;
+    private final IntactSnapshots store;
     private final StateCapture capture;
     private final StateCheck check;
 
     /** Taken while a snapshot waits until the views are released. No entry and no query may begin meanwhile. */
     private final Holds.Hold waiting;
 
-    Installation(ReplicaLoop<?> loop, StateCapture capture, StateCheck check) {
+    Installation(ReplicaLoop<?> loop, IntactSnapshots store, StateCapture capture, StateCheck check) {
+        this.store = store;
         this.capture = capture;
         this.check = check;
         context = loop.context();
@@ -89,7 +91,7 @@ final class Installation {
     }
 
     private boolean isNeeded(long index) {
-        return index > apply.appliedIndex() || (index == apply.appliedIndex() && capture.isStateDamaged());
+        return index > apply.appliedIndex() || (index == apply.appliedIndex() && store.isStateDamaged());
     }
 
     /** Restores the snapshot on the calling thread. Nothing may read the state. */

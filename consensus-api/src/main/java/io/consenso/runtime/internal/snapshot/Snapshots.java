@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** Takes, stores, sends, fetches and restores the snapshots of a replica. Connects the parts that do so. Thread-safe. */
@@ -68,9 +67,10 @@ public final class Snapshots {
         server = new SnapshotServer(context, store, transferring, sender, loop.end()::progress, this::checkpoint);
         transfer = new SnapshotTransfer(loop, store, writing, transferring, this::onFetched, this::onFetchFailed);
         fileCheck = store.directories()
-                .map(directories -> new FileCheck(directories, host, transferring, new FromFileCheck()));
+                .map(directories -> new FileCheck(
+                        directories, host, transferring, this::checkpoint, cause -> stateDamaged.accept(cause)));
         capture = new StateCapture(loop, this, digests.outcomes(), check);
-        installation = new Installation(loop, capture, check);
+        installation = new Installation(loop, store, capture, check);
         compaction = new Compaction(loop, this, guard);
         demand = new SnapshotDemand(loop, store, this::request);
         exchange = new SnapshotExchange(loop, this, compaction, digests);
@@ -190,7 +190,7 @@ public final class Snapshots {
 
     /** Drops the entries that the storage advises to drop, as far as {@link LogRetention} allows. */
     public void compactionAdvised(Storage.CompactionAdvice advice) {
-        if (LogRetention.acceptsAdvice(context.options(), context.hasDefaultTrailing())) {
+        if (LogRetention.acceptsAdvice(context.options(), context.implied().hasDefaultTrailing())) {
             exchange.submit(() -> compaction.onAdvice(loop.engine(), advice));
         }
     }
@@ -241,17 +241,5 @@ public final class Snapshots {
         transfer.close();
         isClosed = true;
         failCheckpoints();
-    }
-
-    private final class FromFileCheck implements FileCheck.Events {
-        @Override
-        public Future<?> replace() {
-            return checkpoint();
-        }
-
-        @Override
-        public void stateDamaged(String cause) {
-            stateDamaged.accept(cause);
-        }
     }
 }

@@ -405,11 +405,6 @@ final class StateCapture implements StatePart {
         apply.restoreFromFiles(header, index);
     }
 
-    /** Returns whether the state is in files that are damaged, so that a snapshot must replace it. */
-    boolean isStateDamaged() {
-        return store.isStateDamaged();
-    }
-
     /** Returns whether a stream still reads the files of the state. If so, runs the task when that has ended. */
     boolean deferWhileStreaming(Runnable task) {
         return live.isPresent() && live.get().deferWhileStreaming(task);

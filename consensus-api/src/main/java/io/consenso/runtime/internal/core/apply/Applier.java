@@ -28,7 +28,6 @@ import io.consenso.runtime.internal.wire.SupportedVersion;
 import io.consenso.runtime.internal.wire.Work;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.SnapshotHeader;
-import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
@@ -55,7 +54,6 @@ final class Applier {
     private final Runnable wake;
     private final Runnable onNews;
     private final StateParts parts;
-    private final Version supported;
     private final MachineCalls calls;
     private final @Nullable DiskState disk;
 
@@ -86,7 +84,6 @@ final class Applier {
         own = requests.session();
         remote = requests.remote();
         wake = requests::wakeLoop;
-        supported = context.version();
         machine = replication.state();
         calls = new MachineCalls(context, replication, parts);
         disk = machine.feature(DiskState.class).orElse(null);
@@ -216,11 +213,6 @@ final class Applier {
         closed.ifPresent(session -> expire(session, entry));
     }
 
-    /** Skips an entry without commands. Only a witness receives such entries. */
-    void skip(Entry entry) {
-        replication.requireSame(Style.WITNESS, "entry " + entry.index());
-    }
-
     /** Returns the version of the group at the applied position. Any thread. */
     Version version() {
         return version;
@@ -267,7 +259,7 @@ final class Applier {
 
     /** Raises the version of the group. Throws if this build does not support it, before anything else is applied. */
     private void raise(Version to, long atIndex) {
-        SupportedVersion.require(to, supported);
+        SupportedVersion.require(to, context.version());
         Version before = version;
         version = before.union(to);
 

@@ -28,6 +28,7 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
@@ -59,7 +60,6 @@ public final class ApplyLane {
     private final Applier applier;
     private final @Nullable Views views;
     private final QueryRunner queries;
-    private final LeaderWork leaderWork;
     private final LogTail tail;
     private final LocalRequests requests;
     private final Host host;
@@ -68,25 +68,21 @@ public final class ApplyLane {
     private final Runnable applyingCommitted;
     private final AppliedPosition position = new AppliedPosition();
     private final Consumer<Entry> announcing = position::reach;
-    private final Events events;
+    private final Runnable onNews;
+    private final Consumer<Throwable> onFault;
     private final Histogram latency = new Histogram();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private Watch[] watches = {};
     private Consumer<UncheckedIOException> onUnreadable = this::fail;
+    private @Nullable LeaderWork leaderWork;
     private long appliedBytes;
     private volatile long committed;
     private volatile long inheritedTo;
     private volatile boolean closing;
     private volatile boolean stopped;
 
-    /** Connects the apply lane with the loop. */
-    public interface Events {
-        /** Reports a new version or identity, a restored snapshot, or the end of the log of earlier leaders. */
-        void onNews();
-
-        /** Halts the replica. Any thread. */
-        void onFault(Throwable cause);
-    }
+    /** Commands for which a leader computes what it logs, decisions or updates, once this entry is applied. */
+    private record LeaderWork(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
 
     /** Lets a feature wait for a length of the applied log, without being called for each entry. */
     public static final class Watch {
@@ -105,19 +101,27 @@ public final class ApplyLane {
         }
     }
 
+    /**
+     * Creates the lane.
+     *
+     * @param onNews runs after a new version or identity, a restored snapshot, or the end of the log of earlier leaders
+     * @param onFault halts the replica; any thread may call it
+     */
     public ApplyLane(
             ReplicaContext context,
             ReplicationStyle replication,
             LogTail tail,
             LocalRequests requests,
             Holds holds,
-            Events events) {
+            Runnable onNews,
+            Consumer<Throwable> onFault) {
         this.context = context;
         this.replication = replication;
         this.tail = tail;
         this.requests = requests;
         this.holds = holds;
-        this.events = events;
+        this.onNews = onNews;
+        this.onFault = onFault;
         ReplicatedState machine = replication.state();
         host = context.node().host();
         lane = context.host().lane(context.name() + "-apply");
@@ -125,7 +129,7 @@ public final class ApplyLane {
         sessions = new Sessions(replyMemory);
         replyExpiry = new ReplyExpiry(lane, replyMemory, sessions);
         answers = new Answers(requests);
-        applier = new Applier(context, replication, requests, sessions, parts, answers, events::onNews);
+        applier = new Applier(context, replication, requests, sessions, parts, answers, onNews);
         views = machine.feature(ViewableState.class)
                 .map(viewable -> new Views(context.name(), viewable))
                 .orElse(null);
@@ -133,7 +137,6 @@ public final class ApplyLane {
                 context, machine, views(), requests, this::isEnding, this::reportFault, this::serveLater);
         tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped, queries::deliver);
         applyingCommitted = tasks.timed(this::applyCommitted);
-        leaderWork = new LeaderWork(applier, position, this::fail);
         if (machine.feature(Leases.class).isPresent()) {
             keepLeases();
         }
@@ -165,7 +168,7 @@ public final class ApplyLane {
             }
             // No other input may run the loop if the group is idle.
             if (before < inheritedTo && hasAppliedInheritedLog()) {
-                events.onNews();
+                onNews.run();
             }
             if (isComplete && position.index() < committed) {
                 schedule();
@@ -198,7 +201,8 @@ public final class ApplyLane {
                     "entry " + entry.index() + " cannot be applied after entry " + position.index());
         }
         if (entry.kind() == Entry.Kind.OMITTED) {
-            applier.skip(entry);
+            // Only a witness receives entries without their commands.
+            replication.requireSame(Style.WITNESS, "entry " + entry.index());
         }
         outdateViews();
         long start = host.nanoTime();
@@ -289,15 +293,25 @@ public final class ApplyLane {
      */
     public void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
         tasks.handOver(() -> {
-            leaderWork.add(atIndex, work, whenExecuted);
+            leaderWork = new LeaderWork(atIndex, work, whenExecuted);
             executeIfDue();
         });
     }
 
     private void executeIfDue() {
-        if (leaderWork.isDue() && !isEnding() && !holds.isHeld(Holds.Scope.SERVING)) {
-            leaderWork.execute();
+        LeaderWork next = leaderWork;
+        if (next == null || next.atIndex() > position.index() || isEnding() || holds.isHeld(Holds.Scope.SERVING)) {
+            return;
         }
+        leaderWork = null;
+        PreparedEntry prepared;
+        try {
+            prepared = applier.execute(next.work());
+        } catch (Throwable t) {
+            fail(t);
+            return;
+        }
+        next.whenExecuted().accept(prepared);
     }
 
     private void keepHiddenLeases() {
@@ -386,7 +400,7 @@ public final class ApplyLane {
             part.afterRestore(snapshot.index(), isFetched);
         }
         if (isFetched) {
-            events.onNews();
+            onNews.run();
             answers.answerFrom(sessions);
             replyExpiry.arm();
         }
@@ -556,7 +570,7 @@ public final class ApplyLane {
 
     /** Halts the replica for a fault of the state. Any thread. */
     public void reportFault(Throwable cause) {
-        events.onFault(cause);
+        onFault.accept(cause);
         for (StatePart part : parts.all) {
             part.onFault();
         }

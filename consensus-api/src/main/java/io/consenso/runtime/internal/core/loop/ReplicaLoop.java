@@ -101,7 +101,8 @@ public final class ReplicaLoop<M> {
         lag = new DiskLag(log, setup.timeoutNanos());
         requests = new LocalRequests(context, new RequestCoalescer(context, lane));
         reads = requests.reads();
-        apply = new ApplyLane(context, replication, tail, requests, holds, new FromApply());
+        apply = new ApplyLane(
+                context, replication, tail, requests, holds, this::announceAll, cause -> end().halt(cause));
         frames = new FrameSender(context, log.stored());
         sender = frames::send;
         peers = new Peers(log.stored().peers());
@@ -462,17 +463,5 @@ public final class ReplicaLoop<M> {
 
     long tickedAt() {
         return tickedAt;
-    }
-
-    private final class FromApply implements ApplyLane.Events {
-        @Override
-        public void onNews() {
-            announceAll();
-        }
-
-        @Override
-        public void onFault(Throwable cause) {
-            end.halt(cause);
-        }
     }
 }
