@@ -105,6 +105,18 @@ public final class NettyTransport implements Transport {
         return bind(NettyOptions.builder(self, peers).build());
     }
 
+    /**
+     * Listens on the address of {@code self} in a list of peers, and starts connecting to the other peers. For TLS and
+     * other settings, pass the same arguments to {@link NettyOptions#builder(PeerId, String)}.
+     *
+     * @param peers a list such as {@code a=one:7000, b=10.0.0.2:7000, c=[fd00::3]:7000}; see {@link Addresses}
+     * @throws IllegalArgumentException if the list is invalid, or if it has no address for {@code self}
+     * @throws java.net.BindException if the address cannot be used; the message names it
+     */
+    public static NettyTransport bind(PeerId self, String peers) throws IOException {
+        return bind(NettyOptions.builder(self, peers).build());
+    }
+
     /** Returns the transport of a remote client. It connects to these members, given as {@code host:port}. */
     public static NettyTransport client(String... addresses) throws IOException {
         return bind(NettyOptions.client(List.of(addresses)).build());

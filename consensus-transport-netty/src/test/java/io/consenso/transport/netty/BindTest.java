@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(NoLeaks.class)
@@ -50,6 +51,41 @@ class BindTest {
 
             assertThat(log.warnings("a")).singleElement().asString().contains("cuts outboundBytesMax", "990 MiB");
         }
+    }
+
+    @Test
+    void aListGivesTheOwnAddressAndThePeers() throws IOException {
+        PeerId b = PeerId.of("b");
+        try (NettyTransport other = NettyTransport.bind(b, Map.of(b, ANY))) {
+            String own;
+            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                own = "127.0.0.1:" + free.getLocalPort();
+            }
+            try (NettyTransport transport = NettyTransport.bind(A, " b = " + other.address() + " ,\n a=" + own)) {
+                assertThat(transport.address()).isEqualTo(own);
+                assertThat(transport.peers()).containsExactlyInAnyOrder(A, b);
+                assertThat(transport.addressOf(b)).contains(other.address());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "'' | the list is empty",
+                "127.0.0.1:7001 | the id is missing",
+                "a=127.0.0.1 | the port is missing",
+                "a=[::1] | the port is missing",
+                "a=::1:7001 | an IPv6 address needs brackets",
+                "a=127.0.0.1:7001 b=127.0.0.1:7002 | a comma must separate the peers",
+                "a=127.0.0.1:7001, a=127.0.0.1:7002 | is named twice",
+                "b=127.0.0.1:7002 | [b]"
+            })
+    void aMistakeInAListIsNamed(String peers, String message) {
+        assertThatThrownBy(() -> NettyTransport.bind(A, peers))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(message);
     }
 
     @Test
