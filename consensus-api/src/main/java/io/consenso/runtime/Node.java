@@ -36,6 +36,7 @@ import org.slf4j.Logger;
  * try (Node node = Node.start(NettyTransport.bind(self, addresses), RocksStorage.at(directory));
  *         Autopilot autopilot = Autopilot.start(
  *                 node.replica("counter").engine(Raft.engine()).stateMachine(counter), wantedMembers)) {
+ *     autopilot.replica().awaitReady(Duration.ofMinutes(5));
  *     autopilot.replica().typed(counter.schema()).propose(1L).get();
  * }
  * }</pre>

@@ -47,6 +47,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -419,6 +420,24 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /** Returns whether this replica is live and ready. Never waits for the disk or the state machine. */
     public Health health() {
         return running.health();
+    }
+
+    /**
+     * Blocks until this replica is {@linkplain Health#isReady ready}: it is a member of the group, knows a leader and
+     * has caught up with it. Call it after the start, because the other members may take longer to start than a request
+     * waits. A new group needs all its founders, and an existing one a majority of its voters.
+     *
+     * <p>The replica can stop being ready at any time, so later requests can still fail. Do not call this method from
+     * the state machine, a listener or a callback, because the replica may need that thread to become ready.
+     *
+     * @param timeout the longest time to wait. If it is zero or negative, this method checks once
+     * @throws TimeoutException if the replica is not ready in time. The message says what it waits for. The replica
+     *     keeps running, so you may wait again
+     * @throws ConsensusException.Halted if the replica halts or is closed, before or during the wait
+     * @throws InterruptedException if the thread is interrupted while the replica is not ready
+     */
+    public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+        running.awaitReady(timeout);
     }
 
     /**

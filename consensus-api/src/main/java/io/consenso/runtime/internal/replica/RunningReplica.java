@@ -53,12 +53,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A started replica. Passes each call of the public class to the part that executes it. Thread-safe. */
 public final class RunningReplica implements ServedReplica {
+    private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final ReplicaContext context;
     private final GroupSetup<?> setup;
     private final ReplicaAssembly parts;
@@ -350,6 +354,32 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public Health health() {
         return withCallbacks(health.health());
+    }
+
+    /** Polls the health, because it is computed on demand and no event announces a change. */
+    public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException {
+        Host host = context.host();
+        String name = context.group() + "/" + context.self();
+        long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        long startNanos = host.nanoTime();
+        for (Health now = health(); !now.isReady(); now = health()) {
+            String problem = now.problem().orElseThrow();
+            long passedNanos = host.nanoTime() - startNanos;
+            if (!now.isLive()) {
+                String message = name + " is " + problem;
+                throw loop.end()
+                        .fault()
+                        .map(fault -> new ConsensusException.Halted(message, fault))
+                        .orElseGet(() -> new ConsensusException.Halted(message));
+            } else if (Thread.interrupted()) {
+                throw new InterruptedException(name + " is not ready yet: " + problem);
+            } else if (passedNanos >= timeoutNanos) {
+                throw new TimeoutException(name + " is not ready after " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+                        + " ms: " + problem);
+            }
+            // Unlike a sleep, this lets the time of a simulated host pass.
+            host.await(new CompletableFuture<>(), Math.min(READY_POLL_NANOS, timeoutNanos - passedNanos));
+        }
     }
 
     public Health healthWithoutAdvice() {
