@@ -156,7 +156,7 @@ public final class Trial<S extends ReplicatedState> {
      * migration, so use {@code withoutModel()} if {@code planPart} is not deterministic.
      *
      * <p>Some runs of any trial use an older version of the library. Such a run ends early if {@code versionRaised}
-     * emits an event or uses a timer, because that needs version 4. The summary counts these runs.
+     * emits an event or uses a timer, because that needs version 4. {@link TrialReport#effects} counts these runs.
      *
      * @throws IllegalArgumentException if the new build has a lower version
      */
@@ -420,10 +420,13 @@ public final class Trial<S extends ReplicatedState> {
     }
 
     /**
-     * Runs the trial under this number of new seeds and prints a summary. The system properties {@code consenso.seed}
-     * (first seed), {@code consenso.seeds} (number of seeds) and {@code consenso.schedule} (faults) override the
-     * defaults. Two further properties are for a whole build: {@code consenso.seed.default} sets the first seed and
-     * keeps the number of seeds, and {@code consenso.seeds.percent} scales that number, down to two.
+     * Runs the trial under this number of new seeds, and prints one line if it passes. The result has the counts of
+     * requests and faults; see {@link TrialReport#summary}.
+     *
+     * <p>The system properties {@code consenso.seed} (first seed), {@code consenso.seeds} (number of seeds) and {@code
+     * consenso.schedule} (faults) override the defaults. Two further properties are for a whole build: {@code
+     * consenso.seed.default} sets the first seed and keeps the number of seeds, and {@code consenso.seeds.percent}
+     * scales that number, down to two.
      *
      * @throws TrialFailure if a run fails; before that, unnecessary faults are removed in further runs, and the run is
      *     drawn
@@ -437,11 +440,13 @@ public final class Trial<S extends ReplicatedState> {
         for (long seed = first; seed < end; seed++) {
             report = report.plus(runSeed(seed, replay));
         }
-        System.out.println("from seed " + first + " on: " + report.summary());
         if (report.effects().getOrDefault(Run.OLD_BUILD_ACCEPTS, 1L) == 0) {
             throw new AssertionError("the old build has accepted no command in " + report.runs()
                     + " runs, so they prove nothing; set a workload with commands that it decodes and accepts");
         }
+        // Programs that filter their output recognize this line by its first two words.
+        System.out.println("from seed " + first + " on: the trial passed " + report.runs()
+                + (report.runs() == 1 ? " run" : " runs"));
         return report;
     }
 
