@@ -9,9 +9,8 @@ import io.consenso.runtime.Node;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.*;
-import java.net.*;
 import java.nio.file.Path;
-import java.util.Map;
+import java.time.Duration;
 
 final class Counter extends SimpleStateMachine<Long, Long> {
     static final String MEMBERS = "a=127.0.0.1:7001, b=127.0.0.1:7002, c=127.0.0.1:7003";
@@ -26,17 +25,14 @@ final class Counter extends SimpleStateMachine<Long, Long> {
 
     public static void main(String[] args) throws Exception {
         if (args.length != 1 || !args[0].matches("a|b|c")) throw new IllegalArgumentException("pass one of [a, b, c]");
-        var self = PeerId.of(args[0]);
-        var members = WantedMembers.parse(MEMBERS);
-        var own = URI.create("tcp://" + members.read().get(self));
-        var address = InetSocketAddress.createUnresolved(own.getHost(), own.getPort());
-        var storage = RocksStorage.at(Path.of("data/counter/raft", args[0]));
         var state = new Counter();
-        try (var node = Node.start(NettyTransport.bind(self, Map.of(self, address)), storage);
-                var autopilot = Autopilot.start(node.replica("counter").engine(Raft.engine()).stateMachine(state), members)) {
+        var storage = RocksStorage.at(Path.of("data/counter/raft", args[0]));
+        try (var node = Node.start(NettyTransport.bind(PeerId.of(args[0]), MEMBERS), storage);
+                var autopilot = Autopilot.start(
+                        node.replica("counter").engine(Raft.engine()).stateMachine(state), WantedMembers.of(MEMBERS))) {
+            autopilot.replica().awaitReady(Duration.ofMinutes(5));
             var counter = autopilot.replica().typed(state.schema());
-            for (int i = 0; i < 30; i++) counter.query().exceptionally(timeout -> 0L).get(); // waits up to 30 x 10 s for a leader
-            System.out.println(self + " counts " + counter.propose(1L).get());
+            System.out.println(node.self() + " counts " + counter.propose(1L).get());
             System.in.read(); // a member until Enter is pressed or the input ends
         }
     }

@@ -2,12 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.counter;
 
-import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -36,15 +34,12 @@ final class CounterNode {
             return;
         }
         Counter state = new Counter();
-        var peers = Addresses.parsePeers(Counter.MEMBERS);
-        try (var node = Node.start(NettyTransport.bind(self, peers), RocksStorage.at(directory));
+        try (var node = Node.start(NettyTransport.bind(self, Counter.MEMBERS), RocksStorage.at(directory));
                 var replica = node.replica(isOld ? OLD_GROUP : "counter")
                         .engine(protocol.engine(Protocol.ELECTION_TIMEOUT))
                         .stateMachine(state)
-                        .options(ReplicaOptions.builder()
-                                .requestTimeout(Duration.ofMinutes(5))
-                                .build())
                         .start()) {
+            replica.awaitReady(Duration.ofMinutes(5));
             System.out.println(self + " counts "
                     + replica.typed(state.schema()).propose(1L).get());
             System.in.read();
