@@ -28,6 +28,7 @@ public final class Pacing extends LoopTask {
     private final StopNotices stops;
     private final BooleanSupplier isUrgent;
     private long wakeAtNanos = NEVER;
+    private boolean hasRun;
 
     /**
      * Creates the task.
@@ -124,9 +125,13 @@ public final class Pacing extends LoopTask {
         }
     }
 
+    /** The replica counts as awake from its first run on, because no {@link #onStop} follows a failed start. */
     @Override
-    protected void onStart() {
-        speed.start(loop.context().host().nanoTime());
+    protected void beforeInputs() {
+        if (!hasRun) {
+            hasRun = true;
+            speed.start(loop.context().host().nanoTime());
+        }
     }
 
     @Override
