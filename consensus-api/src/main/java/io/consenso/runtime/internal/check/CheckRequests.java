@@ -6,7 +6,6 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.CheckReply;
 import java.util.concurrent.CompletableFuture;
@@ -54,8 +53,7 @@ public final class CheckRequests extends LoopTask {
         ProposalBatcher batcher = loop.batcher();
         if (isWanted && loop.mayPropose() && !batcher.isHeld()) {
             isWanted = false;
-            batcher.propose(EntryCodec.encodeTick(
-                    loop.setup().style(), batcher.stamp(), batcher.nextSeed(), true, batcher.nextLeaseStamp()));
+            batcher.proposeTick(true);
         }
     }
 

@@ -9,6 +9,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.clock.GroupClock.Reading;
 import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.apply.AppliedPosition;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -264,7 +265,8 @@ public final class ClockRounds extends LoopTask {
         } else if (millis < -MILLIS_MAX || millis > MILLIS_MAX) {
             throw new MalformedFrameException("a clock shows " + millis);
         } else if (askedAt >= openedAtNanos && askedAt <= nowNanos && nowNanos - askedAt <= answerNanosMax) {
-            Reading reading = new Reading(GroupClock.offset(millis, nowNanos), GroupClock.offset(millis, askedAt));
+            Reading reading =
+                    new Reading(AppliedPosition.offset(millis, nowNanos), AppliedPosition.offset(millis, askedAt));
             answers.putIfAbsent(from, new Answer(reading, askedAt));
             if (!isOpen) {
                 advise();

@@ -60,12 +60,8 @@ public final class GroupClock {
         this.host = host;
     }
 
-    static long offset(long millis, long atNanos) {
-        return millis - Math.floorDiv(atNanos, 1_000_000L);
-    }
-
     long ownOffset() {
-        return offset(host.wallMillis(), host.nanoTime());
+        return AppliedPosition.offset(host.wallMillis(), host.nanoTime());
     }
 
     /** Decides the time from the readings of some voters. Without any, the own clock counts. */
@@ -90,7 +86,7 @@ public final class GroupClock {
     long checkedMillis(long nowNanos) {
         Decision last = decision;
         long wallMillis = host.wallMillis();
-        return last != null && last.holdsFor(offset(wallMillis, nowNanos))
+        return last != null && last.holdsFor(AppliedPosition.offset(wallMillis, nowNanos))
                 ? wallMillis + last.correction()
                 : Long.MIN_VALUE;
     }
@@ -102,7 +98,7 @@ public final class GroupClock {
         if (last == null) {
             return wallMillis;
         }
-        long offset = offset(wallMillis, host.nanoTime());
+        long offset = AppliedPosition.offset(wallMillis, host.nanoTime());
         return last.holdsFor(offset)
                 ? wallMillis + last.correction()
                 : wallMillis + Math.max(Math.max(0, last.correction()), last.groupOffset() - offset);

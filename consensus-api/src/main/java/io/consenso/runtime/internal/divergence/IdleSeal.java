@@ -101,6 +101,6 @@ public final class IdleSeal extends LoopTask {
 
     @Override
     protected void onLeader(Progress before, Progress after) {
-        seals.leaderChanged(tail.lastIndex());
+        seals.leaderChanged();
     }
 }

@@ -64,7 +64,7 @@ public final class Outcomes implements StatePart {
         hasAdmission = apply.replication().newAdmission(context.name()).isPresent();
         guard = new DivergenceGuard(
                 tolerance(context.options(), isPlain() && !context.implied().countsOnSeals()));
-        seals = new Seals(context, guard, replay, comparison::mismatchChanged);
+        seals = new Seals(context, apply, guard, replay, comparison::mismatchChanged);
         preview = new SealPreview(context.name(), digest, replay, seals);
     }
 

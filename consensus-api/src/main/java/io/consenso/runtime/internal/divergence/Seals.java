@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.divergence;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.divergence.SealReader.SealedCall;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.MalformedFrameException;
@@ -29,6 +30,7 @@ public final class Seals {
     private static final long UNSEALED_BYTES_MAX = 2 << 20;
 
     private final ReplicaContext context;
+    private final ApplyLane apply;
     private final DivergenceGuard guard;
     private final Replay replay;
     private final Runnable mismatchChanged;
@@ -54,14 +56,13 @@ public final class Seals {
     /** The last entry in which the digest has begun anew. */
     private long begunAt;
 
-    private volatile long inheritedTo;
-
     /** The last entry that a warning has named as replayed without a seal. */
     private long warnedTo;
 
     /** @param mismatchChanged called on the apply lane, without a lock */
-    Seals(ReplicaContext context, DivergenceGuard guard, Replay replay, Runnable mismatchChanged) {
+    Seals(ReplicaContext context, ApplyLane apply, DivergenceGuard guard, Replay replay, Runnable mismatchChanged) {
         this.context = context;
+        this.apply = apply;
         this.guard = guard;
         this.replay = replay;
         this.mismatchChanged = mismatchChanged;
@@ -264,14 +265,9 @@ public final class Seals {
         unsealedBytes += bytes;
     }
 
-    /** Returns the end of the log when the leader changed. Entries up to there are of earlier leaders. */
-    public long inheritedTo() {
-        return inheritedTo;
-    }
-
     /** Returns whether this leader may seal. It must first have applied the seals of earlier leaders. Loop lane. */
     public boolean maySeal(long appliedIndex) {
-        return appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) && guard.maySeal();
+        return appliedIndex >= apply.inheritedTo() && replay.hasCaughtUp().test(appliedIndex) && guard.maySeal();
     }
 
     /** Returns a seal with the outcomes that this leader has not taken yet, or nothing. Loop lane. */
@@ -284,7 +280,7 @@ public final class Seals {
             // them.
             takenTo = 0;
         }
-        if (takenTo < inheritedTo) {
+        if (takenTo < apply.inheritedTo()) {
             warnIfReplayed();
         }
         writer.begin(context.version().application());
@@ -304,7 +300,7 @@ public final class Seals {
         long first = unsealed.element().index();
         long last = 0;
         for (EntryOutcome outcome : unsealed) {
-            if (outcome.index() > inheritedTo || !replay.covers(outcome.index(), outcome.timeMillis())) {
+            if (outcome.index() > apply.inheritedTo() || !replay.covers(outcome.index(), outcome.timeMillis())) {
                 break;
             }
             last = outcome.index();
@@ -343,8 +339,7 @@ public final class Seals {
     }
 
     /** Forgets what was taken, because those entries may be lost. Loop lane. */
-    public synchronized void leaderChanged(long lastIndex) {
-        inheritedTo = lastIndex;
+    public synchronized void leaderChanged() {
         takenTo = 0;
         writer.release();
     }

@@ -10,7 +10,6 @@ import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Host;
 
 /**
@@ -104,8 +103,7 @@ public final class GroupTimers extends LoopTask {
                 && !batcher.isHeld()
                 && apply.appliedIndex() >= loop.log().tail().lastIndex()
                 && (alarm.isDue() || stamps.isAwaited())) {
-            batcher.propose(EntryCodec.encodeTick(
-                    loop.setup().style(), batcher.stamp(), batcher.nextSeed(), false, stamps.next()));
+            batcher.proposeTick(false);
         }
     }
 

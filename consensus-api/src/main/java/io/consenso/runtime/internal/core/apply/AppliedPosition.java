@@ -16,10 +16,15 @@ public final class AppliedPosition {
     private volatile long logMillis;
     private volatile long logOffsetMillis = Long.MIN_VALUE;
 
+    /** Returns a time minus the monotonic clock, in milliseconds. */
+    public static long offset(long millis, long atNanos) {
+        return millis - Math.floorDiv(atNanos, 1_000_000L);
+    }
+
     void complete(long timeMillis, long nowNanos) {
         if (logMillis != timeMillis) {
             logMillis = timeMillis;
-            logOffsetMillis = timeMillis - Math.floorDiv(nowNanos, 1_000_000L);
+            logOffsetMillis = offset(timeMillis, nowNanos);
         }
         completedIndex = index;
     }

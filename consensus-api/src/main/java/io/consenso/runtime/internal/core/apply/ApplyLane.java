@@ -470,6 +470,11 @@ public final class ApplyLane {
         inheritedTo = lastIndex;
     }
 
+    /** Returns the end of the log when the leader changed. Any thread. */
+    public long inheritedTo() {
+        return inheritedTo;
+    }
+
     /** Returns whether the entries of earlier leaders are applied. A leader knows the version and the time only then. */
     public boolean hasAppliedInheritedLog() {
         return position.index() >= inheritedTo;

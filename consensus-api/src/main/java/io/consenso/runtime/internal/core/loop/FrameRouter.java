@@ -53,9 +53,9 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private final StorageFence fence;
     private final AtomicLong framesDropped = new AtomicLong();
 
-    FrameRouter(ReplicaLoop<M> loop, LogMemory memory) {
+    FrameRouter(ReplicaLoop<M> loop) {
         this.loop = loop;
-        this.memory = memory;
+        memory = loop.memory();
         context = loop.context();
         addresses = context.node().addresses();
         reserve = context.node().log().space();

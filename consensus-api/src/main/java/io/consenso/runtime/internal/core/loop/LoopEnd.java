@@ -6,7 +6,6 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.log.LogMemory;
 import io.consenso.runtime.internal.core.log.ReadAhead;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -24,7 +23,6 @@ public final class LoopEnd {
     private final ReplicaLoop<?> loop;
     private final ReplicaContext context;
     private final LoopLane lane;
-    private final LogMemory memory;
     private final ReadAhead readAhead;
     private Supplier<CompletableFuture<?>> handOver = () -> CompletableFuture.completedFuture(true);
     private volatile boolean isStopping;
@@ -37,11 +35,10 @@ public final class LoopEnd {
     /** Loop lane only. */
     private boolean ended;
 
-    LoopEnd(ReplicaLoop<?> loop, LogMemory memory, ReadAhead readAhead) {
+    LoopEnd(ReplicaLoop<?> loop, ReadAhead readAhead) {
         this.loop = loop;
         context = loop.context();
         lane = loop.lane();
-        this.memory = memory;
         this.readAhead = readAhead;
     }
 
@@ -133,7 +130,7 @@ public final class LoopEnd {
         context.transport().unsubscribe(context.group());
         lane.inbox().close();
         loop.batcher().clear();
-        memory.close();
+        loop.memory().close();
         readAhead.stop();
         loop.log().tail().close();
         context.callbacks().announce(loop.progress(), progress());

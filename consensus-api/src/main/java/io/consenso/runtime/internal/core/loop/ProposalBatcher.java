@@ -295,6 +295,11 @@ public final class ProposalBatcher {
         propose(EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
     }
 
+    /** Proposes an entry without commands that has the time, and perhaps asks for a check of the state. */
+    public void proposeTick(boolean checksState) {
+        propose(EntryCodec.encodeTick(setup.style(), stamp(), nextSeed(), checksState, nextLeaseStamp()));
+    }
+
     /** Sets the source of the time in the entries. The default is the wall clock. */
     public void takeTimeFrom(LongSupplier millis) {
         time = millis;

@@ -110,9 +110,9 @@ public final class ReplicaLoop<M> {
         current = new CurrentEngine<>(context, setup, log.stored(), readAhead, clock, tasks);
         batcher = new ProposalBatcher(context, setup, lane, requests, apply, memory, current, holds);
         forwarder = new Forwarder(context, requests, wake);
-        end = new LoopEnd(this, memory, readAhead);
+        end = new LoopEnd(this, readAhead);
         executor = new ReadyExecutor<>(this, end::writeFailed);
-        router = new FrameRouter<>(this, memory);
+        router = new FrameRouter<>(this);
     }
 
     /** Sets the tasks, in the order in which each step calls them, and creates the engine of a member. Starting thread. */
