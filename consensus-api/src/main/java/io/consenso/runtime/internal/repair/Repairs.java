@@ -14,12 +14,9 @@ import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.divergence.DigestComparison;
 import io.consenso.runtime.internal.snapshot.Snapshots;
-import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.SnapshotChunk;
-import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.runtime.proto.SnapshotNeed;
 import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.SnapshotStore;
@@ -42,16 +39,14 @@ public final class Repairs<M> extends LoopTask {
     private final ReplicaLog log;
     private final ApplyLane apply;
     private final Snapshots snapshots;
-    private final DigestComparison digests;
     private final StoredDamage damage;
     private final SnapshotSupplier supplier;
     private final Holds.Hold hold;
     private volatile @Nullable Repair<M> repair;
 
-    public Repairs(ReplicaLoop<M> loop, Snapshots snapshots, DigestComparison digests) {
+    public Repairs(ReplicaLoop<M> loop, Snapshots snapshots) {
         super(loop);
         this.snapshots = snapshots;
-        this.digests = digests;
         current = loop.current();
         log = loop.log();
         apply = loop.apply();
@@ -60,6 +55,7 @@ public final class Repairs<M> extends LoopTask {
         hold = loop.holds().create("the repair of damaged data", Holds.Scope.APPLYING);
         apply.onUnreadableEntry(this::reportUnreadable);
         snapshots.onStateDamaged(this::onStateDamaged);
+        snapshots.onRepairFrames(this::onNeed, this::onAnswer);
     }
 
     /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
@@ -186,26 +182,15 @@ public final class Repairs<M> extends LoopTask {
         }
     }
 
-    @Override
-    protected boolean handles(Envelope.Kind kind) {
-        return kind == Envelope.Kind.SNAPSHOT_REQUEST || kind == Envelope.Kind.SNAPSHOT_CHUNK;
+    private void onNeed(PeerId from, SnapshotNeed need) {
+        activate();
+        supplier.onNeed(from, need, current.get(), loop.progress(), current.isMember());
     }
 
-    @Override
-    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+    private void onAnswer(PeerId from, SnapshotChunk answer) throws MalformedFrameException {
         Repair<M> running = repair;
-        if (envelope.kind() == Envelope.Kind.SNAPSHOT_REQUEST) {
-            SnapshotRequest request =
-                    Headers.parse(envelope.content(), SnapshotRequest.parser()).header();
-            if (request.hasNeed() && digests.mayGiveSnapshot(from)) {
-                supplier.onNeed(from, request.getNeed(), current.get(), loop.progress(), current.isMember());
-            }
-        } else if (running != null) {
-            SnapshotChunk chunk =
-                    Headers.parse(envelope.content(), SnapshotChunk.parser()).header();
-            if (SnapshotSearch.isAnswer(chunk)) {
-                running.onAnswer(from, chunk);
-            }
+        if (running != null) {
+            running.onAnswer(from, answer);
         }
     }
 }

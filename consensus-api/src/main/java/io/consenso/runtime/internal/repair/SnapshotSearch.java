@@ -122,11 +122,6 @@ public final class SnapshotSearch {
         frames.sendToAnyStorage(lastAsked, Envelope.Kind.SNAPSHOT_REQUEST, Frame.of(Headers.encode(request)));
     }
 
-    /** Returns whether the chunk answers the question. A chunk of a snapshot has an index. */
-    public static boolean isAnswer(SnapshotChunk chunk) {
-        return chunk.getIndex() == 0;
-    }
-
     void onAnswer(PeerId from, SnapshotChunk answer, long nowNanos) throws MalformedFrameException {
         if (!answer.hasSupply()) {
             oldBuilds.put(from, nowNanos + OLD_BUILD_PAUSE_NANOS);

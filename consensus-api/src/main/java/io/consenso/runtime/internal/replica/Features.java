@@ -82,7 +82,7 @@ final class Features {
             snapshots.restoreAtStart(newest);
 
             bootstrap = new Bootstrap(loop);
-            repairs = new Repairs<>(loop, snapshots, digests);
+            repairs = new Repairs<>(loop, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
             var versions = new VersionAgreement(context.self(), context.version(), migrations::loggable, isFounding);
             members = new MembershipChanges(loop, bootstrap, versions, repairs::takeOver);

@@ -14,6 +14,7 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogNeed;
 import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotNeed;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.spi.MalformedFrameException;
 import java.util.Optional;
@@ -24,6 +25,8 @@ final class SnapshotExchange extends LoopTask {
     private final Compaction compaction;
     private final DigestComparison digests;
     private final Inbox inbox;
+    private Snapshots.Receiver<SnapshotNeed> repairNeeds = (from, need) -> {};
+    private Snapshots.Receiver<SnapshotChunk> repairAnswers = (from, answer) -> {};
 
     SnapshotExchange(ReplicaLoop<?> loop, Snapshots snapshots, Compaction compaction, DigestComparison digests) {
         super(loop);
@@ -31,6 +34,11 @@ final class SnapshotExchange extends LoopTask {
         this.compaction = compaction;
         this.digests = digests;
         inbox = loop.lane().inbox();
+    }
+
+    void onRepairFrames(Snapshots.Receiver<SnapshotNeed> needs, Snapshots.Receiver<SnapshotChunk> answers) {
+        repairNeeds = needs;
+        repairAnswers = answers;
     }
 
     @Override
@@ -68,8 +76,13 @@ final class SnapshotExchange extends LoopTask {
     }
 
     /** A request with a need belongs to a repair. */
-    private void onRequest(PeerId from, SnapshotRequest request) {
-        if (!request.hasNeed() && digests.mayGiveSnapshot(from)) {
+    private void onRequest(PeerId from, SnapshotRequest request) throws MalformedFrameException {
+        if (!digests.mayGiveSnapshot(from)) {
+            return;
+        }
+        if (request.hasNeed()) {
+            repairNeeds.receive(from, request.getNeed());
+        } else {
             inbox.tryHoldChunk(Math.min(
                             request.getBytesMax(), loop.context().options().snapshotChunkBytes()))
                     .ifPresentOrElse(
@@ -78,8 +91,10 @@ final class SnapshotExchange extends LoopTask {
     }
 
     /** A chunk without an index belongs to a repair. */
-    private void onChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) {
-        if (chunk.header().getIndex() != 0) {
+    private void onChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) throws MalformedFrameException {
+        if (chunk.header().getIndex() == 0) {
+            repairAnswers.receive(from, chunk.header());
+        } else {
             Runnable release = inbox.keepChunk(chunk.rest().length());
             snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
             snapshots.transfer().afterChunks(release);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
+import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
@@ -18,8 +19,11 @@ import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.files.FileCheck;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.SnapshotNeed;
 import io.consenso.spi.Host;
+import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
@@ -52,6 +56,11 @@ public final class Snapshots {
     private final Queue<CompletableFuture<SnapshotMeta>> checkpoints = new ConcurrentLinkedQueue<>();
     private Consumer<String> stateDamaged = cause -> {};
     private volatile boolean isClosed;
+
+    /** Handles a parsed message of a peer. */
+    public interface Receiver<T> {
+        void receive(PeerId from, T message) throws MalformedFrameException;
+    }
 
     public Snapshots(ReplicaLoop<?> loop, IntactSnapshots store, DigestComparison digests, StateCheck check) {
         this.loop = loop;
@@ -107,6 +116,11 @@ public final class Snapshots {
     /** Sets what learns that the files of the live state are damaged. Call it before the start. */
     public void onStateDamaged(Consumer<String> handler) {
         stateDamaged = handler;
+    }
+
+    /** Sets what receives the questions and answers of repairs, on the loop lane. Call it before the start. */
+    public void onRepairFrames(Receiver<SnapshotNeed> needs, Receiver<SnapshotChunk> answers) {
+        exchange.onRepairFrames(needs, answers);
     }
 
     /** Restores the snapshot on the starting thread, unless it is damaged, and opens a state in files. */
