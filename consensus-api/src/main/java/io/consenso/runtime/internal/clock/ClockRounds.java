@@ -84,6 +84,9 @@ public final class ClockRounds extends LoopTask {
     public interface Alarm {
         boolean isDue();
 
+        /** Returns whether the alarm has announced that it is due, and still was when it last looked. */
+        boolean wasDue();
+
         /** Returns whether a leader with the same time would have acted by now. */
         boolean isOverdue();
 
@@ -113,7 +116,7 @@ public final class ClockRounds extends LoopTask {
         return advice;
     }
 
-    /** Sets the alarm, whose owner must activate this task while it is due. Call it before the start. */
+    /** Sets the alarm, which must announce this task when it becomes due. Call it before the start. */
     public void setAlarm(Alarm waiting) {
         alarm = waiting;
     }
@@ -293,7 +296,7 @@ public final class ClockRounds extends LoopTask {
         if (loop.isLeader() && !isChecked() && !isAsleep) {
             return State.BUSY;
         }
-        return isLeaderOrCandidate ? State.WATCHING : State.IDLE;
+        return isLeaderOrCandidate || (alarm != null && alarm.wasDue()) ? State.WATCHING : State.IDLE;
     }
 
     @Override

@@ -99,7 +99,11 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
 
     /** Follows the beginning or the end of a mismatch with the seals. Any thread. */
     void mismatchChanged() {
-        submit(() -> search().reconsider());
+        submit(() -> {
+            // Other tasks depend on what the guard allows.
+            loop.activateAll();
+            search().reconsider();
+        });
     }
 
     /** Reports that the snapshot of a peer at this index has replaced the state. Any thread. */
@@ -178,9 +182,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
         }
     }
 
-    /** Each use of the search may change what the replica is allowed to do, on which other tasks depend. */
     private DivergenceSearch search() {
-        loop.activateAll();
         DivergenceSearch begun = search;
         if (begun == null) {
             begun = new DivergenceSearch(context, outcomes, stored, loop.frames()::send, new FromSearch());
@@ -197,14 +199,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
 
         @Override
         public void after(long delayNanos, Runnable task) {
-            loop.lane()
-                    .lane()
-                    .after(
-                            delayNanos,
-                            () -> submit(() -> {
-                                loop.activateAll();
-                                task.run();
-                            }));
+            loop.lane().lane().after(delayNanos, () -> submit(task));
         }
 
         @Override
@@ -239,6 +234,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
 
         @Override
         public void decisionChanged() {
+            loop.activateAll();
             apply.proceed();
         }
 

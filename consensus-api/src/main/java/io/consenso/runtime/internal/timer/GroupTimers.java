@@ -18,7 +18,6 @@ import io.consenso.spi.Host;
  */
 public final class GroupTimers extends LoopTask {
     private final ApplyLane apply;
-    private final ClockRounds clocks;
     private final Timers timers;
     private final TimerAlarm alarm;
     private final TimerFailures failures;
@@ -29,13 +28,12 @@ public final class GroupTimers extends LoopTask {
 
     public GroupTimers(ReplicaLoop<?> loop, ClockRounds clocks) {
         super(loop);
-        this.clocks = clocks;
         apply = loop.apply();
         Host host = loop.context().node().host();
         LeaseTime leaseTime = host instanceof LeaseTime own ? own : host::nanoTime;
         LeaseClock leases = new LeaseClock(leaseTime);
         timers = new Timers(new TimerSet(), leases);
-        alarm = new TimerAlarm(host, clocks.clock(), leaseTime, apply.lane(), this::announce);
+        alarm = new TimerAlarm(host, clocks.clock(), leaseTime, apply.lane(), () -> announceWith(clocks));
         failures = new TimerFailures(loop.context().name(), apply.lane());
         stamps = new LeaseStamps(timers, leases, loop.batcher()::nextSeed);
         if (apply.replication().state().feature(EffectSource.class).isPresent()) {
@@ -88,11 +86,6 @@ public final class GroupTimers extends LoopTask {
             return State.BUSY;
         }
         return loop.isLeader() && timers.hasLeases() ? State.WATCHING : State.IDLE;
-    }
-
-    @Override
-    protected void beforeInputs() {
-        clocks.activate();
     }
 
     @Override

@@ -113,7 +113,8 @@ final class TimerAlarm implements ClockRounds.Alarm {
     }
 
     /** Returns whether a timer was due when the apply lane last looked. Any thread. */
-    boolean wasDue() {
+    @Override
+    public boolean wasDue() {
         return wasDue;
     }
 }

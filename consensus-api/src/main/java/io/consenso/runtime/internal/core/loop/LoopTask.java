@@ -55,6 +55,12 @@ public abstract class LoopTask {
         loop.lane().wake(Place.HERE);
     }
 
+    /** Announces this task and another one for the same run. Any thread that holds no lock. */
+    public final void announceWith(LoopTask other) {
+        loop.tasks().announce(bit | other.bit);
+        loop.lane().wake(Place.HERE);
+    }
+
     /** Makes this task active, and runs the loop on another thread. Any thread. */
     public final void announceApart() {
         loop.tasks().announce(bit);
