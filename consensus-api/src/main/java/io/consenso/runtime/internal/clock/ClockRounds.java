@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A leader proposes nothing without a valid decision. A decision expires when the replica's own clock jumps, after
  * ten minutes, and when the replica becomes a candidate again. A candidate already asks, so that an election takes no
  * longer. A follower asks if a timer seems overdue, because its clock may be the reason. Further rounds run beside the
- * commands. A sleeping leader asks only when it has something to log, and the frames wake nobody.
+ * commands. A sleeping leader asks only when it has something to log, and the frames wake no replica.
  *
  * <p>A round needs a write quorum, without which the leader could commit nothing either. A voter with an older build
  * counts for that quorum, but has no reading.

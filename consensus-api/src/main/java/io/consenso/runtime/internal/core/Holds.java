@@ -22,7 +22,7 @@ public final class Holds {
     public enum Scope {
         /** New commands fail at once, instead of waiting. */
         ADMISSION,
-        /** The leader proposes neither commands nor the entries of features. */
+        /** The leader proposes no commands. A feature must ask {@code mayPropose()} before it proposes an entry. */
         PROPOSALS,
         /** The leader begins no entry with commands. Commands that are in an entry already go on. */
         COMMANDS,

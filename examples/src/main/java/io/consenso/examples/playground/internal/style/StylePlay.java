@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Several replicas receive requests and replicate one state, in one of the styles of replication. */
 public final class StylePlay extends Play<StylePlay.StyledReplica> {
-    /** At this time the leader has sent the entry of the first request, but it is not committed yet. */
+    /** This long after the first request, that request is not committed yet. */
     private static final long CRASH_MILLIS = 4;
 
     /** A replica and its state. */
