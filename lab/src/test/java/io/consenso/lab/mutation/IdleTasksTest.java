@@ -9,7 +9,9 @@ import io.consenso.raft.TestedRaft;
 import io.consenso.testkit.TrialContract;
 import io.consenso.testkit.engine.TestedEngine;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +30,10 @@ class IdleTasksTest {
                     activate(skipped.dueAt(nowNanos) == LoopTask.NEVER ? skipped.bit : 0);
                 }""");
 
+    /** The task misses the versions of its peers, and its state does not show that. */
+    private static final Mutant HIDES_WORK = new Mutant(
+            "hides-work", "a task announces its work", "consensus-api/VersionProposals.java", "activate();", "");
+
     private final MutantLoader loader = new MutantLoader();
 
     /** Returns the hash of the trace of a seed. Even seeds run Raft. */
@@ -44,7 +50,8 @@ class IdleTasksTest {
     }
 
     @Test
-    void thePatchFitsTheSource() {
+    void thePatchesFitTheSource() {
+        assertThat(loader.mutatedSource(HIDES_WORK)).doesNotContain(HIDES_WORK.original());
         assertThat(loader.mutatedSource(SKIPS_NOTHING)).contains(SKIPS_NOTHING.replacement());
     }
 
@@ -56,5 +63,19 @@ class IdleTasksTest {
             String text = String.valueOf(seed);
             assertThat(new Hash().apply(text)).as("seed %s", seed).isEqualTo(full.apply(text));
         }
+    }
+
+    @Tag("long")
+    @Test
+    void unannouncedWorkChangesATrace() {
+        Function<String, String> skipping = MutantLoader.namesake(loader.load(HIDES_WORK), Hash.class);
+        Function<String, String> full =
+                MutantLoader.namesake(loader.load(List.of(HIDES_WORK, SKIPS_NOTHING)), Hash.class);
+
+        assertThat(IntStream.rangeClosed(1, SEEDS)
+                        .mapToObj(String::valueOf)
+                        .anyMatch(seed -> !skipping.apply(seed).equals(full.apply(seed))))
+                .as("a trace differs")
+                .isTrue();
     }
 }
