@@ -16,9 +16,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +90,20 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
             return epoch == null;
         }
 
+        /** Returns the health without the explanations and the advice that follow the problem. */
+        String problem() {
+            return health.split("; ", 2)[0];
+        }
+
+        /** Returns the advice, and what the health says after the problem. */
+        Stream<String> remarks() {
+            return Stream.concat(
+                    Stream.of(health.split("; ", 2)).skip(1),
+                    Stream.ofNullable(advice).filter(text -> !health.contains(text)));
+        }
+
         List<String> cells() {
-            return Stream.of(id, role, epoch, committed, applied, snapshot, health)
+            return Stream.of(id, role, epoch, committed, applied, snapshot, problem())
                     .map(value -> Objects.toString(value, "-"))
                     .toList();
         }
@@ -151,7 +166,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         toleratedFailures().ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
         migration().ifPresent(lines::add);
         consumers().forEach(consumer -> lines.add(consumer.line()));
-        lines.addAll(advice());
+        advisers().forEach((text, ids) -> lines.add(adviceLine(text, ids)));
         return lines;
     }
 
@@ -187,20 +202,35 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                 .orElse(List.of());
     }
 
-    List<String> advice() {
-        return advisers().entrySet().stream()
-                .map(each -> "Advice of " + String.join(", ", each.getValue()) + ": " + each.getKey())
-                .toList();
+    static String adviceLine(String text, Set<String> ids) {
+        return "Advice of " + String.join(", ", ids) + ": " + text;
     }
 
-    /** Returns the members by their advice, unless the table already shows it. */
-    private Map<String, List<String>> advisers() {
-        Map<String, List<String>> ids = new LinkedHashMap<>();
+    /** Returns the members that give each piece of advice. */
+    Map<String, Set<String>> advisers() {
+        List<String> all = members.stream().flatMap(Row::remarks).toList();
+        Map<String, Set<String>> ids = new LinkedHashMap<>();
         for (Row row : members) {
-            if (row.advice() != null && !row.health().contains(row.advice())) {
-                ids.computeIfAbsent(row.advice(), advice -> new ArrayList<>()).add(row.id());
-            }
+            row.remarks()
+                    .flatMap(text -> pieces(text, all))
+                    .forEach(piece ->
+                            ids.computeIfAbsent(piece, first -> new TreeSet<>()).add(row.id()));
         }
         return ids;
+    }
+
+    /** Splits a text that begins or ends with the whole advice of another member, or quotes it. */
+    private static Stream<String> pieces(String text, List<String> all) {
+        for (String other : all) {
+            if (text.startsWith(other + "; ")) {
+                return Stream.of(other, text.substring(other.length() + 2)).flatMap(part -> pieces(part, all));
+            }
+            Matcher end = Pattern.compile("; (\\S+ says: )?" + Pattern.quote(other) + "$")
+                    .matcher(text);
+            if (end.find()) {
+                return Stream.of(text.substring(0, end.start()), other).flatMap(part -> pieces(part, all));
+            }
+        }
+        return Stream.of(text);
     }
 }

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -195,7 +197,7 @@ record PartitionsStatus(
                         .toList()));
         lines.add(summary());
         lines.add(directoryLine());
-        Stream.of(directory.differences(), problems(directory))
+        Stream.of(directory.differences(), problems(directory), directoryAdvice())
                 .flatMap(List::stream)
                 .forEach(sentence -> lines.add("Directory: " + sentence));
         lines.addAll(found(partition -> partition.hasLeader()
@@ -214,9 +216,40 @@ record PartitionsStatus(
                     .min(Integer::compare)
                     .ifPresent(count -> lines.add("Further failures that every partition tolerates: " + count));
         }
-        lines.addAll(found(GroupStatus::advice));
+        lines.addAll(adviceLines());
         advice.forEach(text -> lines.add("Advice of the directory: " + text));
         return lines;
+    }
+
+    /** Partitions on different nodes share a line if their advice is the same. */
+    private List<String> adviceLines() {
+        Map<String, Set<String>> ids = advisers();
+        return found(partition -> partition.advisers().keySet().stream()
+                .map(text -> GroupStatus.adviceLine(text, ids.getOrDefault(text, Set.of())))
+                .toList());
+    }
+
+    private Map<String, Set<String>> advisers() {
+        Map<String, Set<String>> ids = new TreeMap<>();
+        for (GroupStatus partition : partitions) {
+            partition
+                    .advisers()
+                    .forEach((text, own) ->
+                            ids.computeIfAbsent(text, first -> new TreeSet<>()).addAll(own));
+        }
+        return ids;
+    }
+
+    /** Explains why members of the directory are not ready, unless the partitions give the same advice. */
+    private List<String> directoryAdvice() {
+        if (problems(directory).isEmpty()) {
+            return List.of();
+        }
+        Set<String> shown = advisers().keySet();
+        return directory.advisers().entrySet().stream()
+                .filter(each -> !shown.contains(each.getKey()))
+                .map(each -> GroupStatus.adviceLine(each.getKey(), each.getValue()))
+                .toList();
     }
 
     private String summary() {
@@ -245,7 +278,7 @@ record PartitionsStatus(
     private static List<String> problems(GroupStatus status) {
         return status.members().stream()
                 .filter(row -> !row.isReady() && !row.isSilent())
-                .map(row -> row.id() + " is not ready: " + row.health())
+                .map(row -> row.id() + " is not ready: " + row.problem())
                 .toList();
     }
 

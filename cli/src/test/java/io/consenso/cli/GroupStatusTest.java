@@ -15,7 +15,7 @@ class GroupStatusTest {
     }
 
     @Test
-    void adviceThatTheTableLacksFollowsItOnce() {
+    void adviceFollowsTheTableOnce() {
         GroupStatus status = new GroupStatus(
                 "kv",
                 List.of(
@@ -26,8 +26,23 @@ class GroupStatusTest {
 
         assertThat(status.lines())
                 .hasSize(7)
-                .endsWith("Further failures that the group tolerates: 0", "Advice of a, b: start d");
+                .endsWith("Further failures that the group tolerates: 0", "Advice of a, b, c: start d");
+        assertThat(status.lines().get(3)).endsWith("the disk hangs");
         assertThat(status.exitCode()).isEqualTo(Consenso.DEGRADED);
+    }
+
+    @Test
+    void adviceThatAMemberExtendsOrQuotesIsNotRepeated() {
+        GroupStatus status = new GroupStatus(
+                "kv",
+                List.of(
+                        row("a", "leader", "ready", null),
+                        row("b", "follower", "no leader; start d; check the clock", null),
+                        row("c", "follower", "no member; waits; a says: start d", null)));
+
+        assertThat(status.lines())
+                .hasSize(7)
+                .endsWith("Advice of a, b, c: start d", "Advice of b: check the clock", "Advice of c: waits");
     }
 
     @Test

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
+import io.consenso.ForeignText;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -215,7 +216,17 @@ public final class MigrationStep {
         try {
             return function.apply(key, value);
         } catch (Exception e) {
-            throw new IllegalStateException(this + " threw for the key " + Bytes.wrap(key) + ": " + e, e);
+            throw new IllegalStateException(
+                    this + " threw for the key " + Bytes.wrap(key) + decoded(key) + ": " + e, e);
+        }
+    }
+
+    private String decoded(byte[] key) {
+        try {
+            return " (" + ForeignText.quoted(describe(key)) + ")";
+        } catch (RuntimeException e) {
+            // The function may have thrown because the key cannot be decoded.
+            return "";
         }
     }
 

@@ -331,7 +331,7 @@ class MigrationStepTest {
         faulty.run(tables -> tables.put(A, "1", "7"));
         byte[] before = faulty.canonical();
         assertThatThrownBy(() -> faulty.migrating().planPart(2, 5))
-                .hasMessageContaining("fill(2, a, index) threw for the key 1:78")
+                .hasMessageContaining("fill(2, a, index) threw for the key 1:78 ('x')")
                 .hasCauseInstanceOf(NumberFormatException.class);
         assertThat(faulty.canonical()).isEqualTo(before);
 
