@@ -32,6 +32,8 @@ module io.consenso.api {
             io.consenso.paxos,
             io.consenso.raft;
     exports io.consenso.forwarding;
+    exports io.consenso.internal.advice to
+            io.consenso.partitions;
     exports io.consenso.internal.calls to
             io.consenso.coordination,
             io.consenso.shedlock;

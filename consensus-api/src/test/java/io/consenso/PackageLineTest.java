@@ -31,6 +31,7 @@ class PackageLineTest {
             "io.consenso.spi..",
             "io.consenso.forwarding",
             "io.consenso.internal",
+            "io.consenso.internal.advice",
             "io.consenso.internal.calls",
             "io.consenso.internal.disk",
             "io.consenso.internal.json",

@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
+import io.consenso.internal.advice.Silence;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.remote.GroupDirectory;
 import io.consenso.runtime.internal.wire.IdentityCodec;
@@ -63,6 +64,7 @@ final class Routes {
     private OptionalLong replacedSinceNanos = OptionalLong.empty();
     private Optional<PeerId> leader = Optional.empty();
     private long searches;
+    private Set<PeerId> searched = Set.of();
     private long epoch;
     private long lastId;
 
@@ -140,7 +142,8 @@ final class Routes {
     void search(long nowNanos) {
         if (search.tryNow(nowNanos)) {
             searches++;
-            for (PeerId peer : new TreeSet<>(transport.peers())) {
+            searched = new TreeSet<>(transport.peers());
+            for (PeerId peer : searched) {
                 send(peer, ClientRequest.newBuilder().setId(nextId()).setLocate(true));
             }
         }
@@ -334,18 +337,23 @@ final class Routes {
     }
 
     private String silence() {
-        return group.equals(GroupDirectory.NAME)
-                ? "no node lists its groups, which an older build cannot do"
-                : "no member of group " + ForeignText.quoted(group) + " answers";
+        boolean isList = group.equals(GroupDirectory.NAME);
+        String guess = "check the addresses, the names, TLS and servesClients"
+                + (isList ? ". A node with an older build answers only if you name the group" : "");
+        return (isList ? "no node lists its groups" : "no member of group " + ForeignText.quoted(group) + " answers")
+                + refusal() + "; " + Silence.explain(transport, searched, guess);
+    }
+
+    private String refusal() {
+        return refusals.reason().map(text -> "; " + text).orElse("");
     }
 
     private ConsensusException unreachable() {
         String reason = answers.isEmpty()
-                ? silence() + "; check the addresses, the names, TLS and servesClients"
+                ? silence()
                 : leader.isEmpty()
-                        ? "group " + ForeignText.quoted(group) + " has no leader that this client can reach"
-                        : "no answer before the deadline";
-        return new ConsensusException.NotLeader(
-                reason + refusals.reason().map(text -> "; " + text).orElse(""), leader.map(this::nameOf));
+                        ? "group " + ForeignText.quoted(group) + " has no leader that this client can reach" + refusal()
+                        : "no answer before the deadline" + refusal();
+        return new ConsensusException.NotLeader(reason, leader.map(this::nameOf));
     }
 }

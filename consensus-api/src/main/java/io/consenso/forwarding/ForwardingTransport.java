@@ -62,6 +62,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public Optional<String> connectFailure(PeerId peer) {
+        return transport.connectFailure(peer);
+    }
+
+    @Override
     public boolean mayAdminister(PeerId client) {
         return transport.mayAdminister(client);
     }

@@ -87,6 +87,14 @@ public interface Transport extends Closeable {
     }
 
     /**
+     * Returns the address and the error of the last attempt to connect to this peer, for messages. Empty while there is
+     * a connection, or if the attempt has reached a process. Never blocks. By default, no error is known.
+     */
+    default Optional<String> connectFailure(PeerId peer) {
+        return Optional.empty();
+    }
+
+    /**
      * Tries all addresses of these peers, and returns the peers at whose address anything answers, with that address. It
      * need not be the peer, and need not speak the protocol. Blocks for at most the timeout. By default, returns no
      * peer, so only frames show that a peer runs.

@@ -271,6 +271,11 @@ public final class NettyTransport implements Transport {
                         .map(route -> Surroundings.callOnPlatformThread(HOST, route::address));
     }
 
+    @Override
+    public Optional<String> connectFailure(PeerId peer) {
+        return Optional.ofNullable(link(peer)).flatMap(Link::connectFailure);
+    }
+
     /**
      * Opens a TCP connection to each address of these peers, and closes it again. Also returns the peers that are
      * connected.

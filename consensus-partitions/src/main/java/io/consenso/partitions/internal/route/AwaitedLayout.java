@@ -6,6 +6,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.RequestFuture;
 import io.consenso.client.ClientOptions;
+import io.consenso.internal.advice.Silence;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Layouts;
@@ -40,7 +41,9 @@ final class AwaitedLayout {
 
     // Lane only.
     private boolean isAsking;
-    private String blocker = "no node answers; check the addresses, the name, TLS and servesClients";
+
+    /** Empty until a node answers or refuses the connection. */
+    private String blocker = "";
 
     private final class Call<T> {
         private final CompletableFuture<T> future = new RequestFuture<>();
@@ -140,7 +143,14 @@ final class AwaitedLayout {
     private void expire() {
         isAsking = false;
         long nowNanos = host.nanoTime();
-        String reason = "cannot use the partitions '" + channel.names().set() + "': " + blocker;
+        String reason = "cannot use the partitions '" + channel.names().set() + "': "
+                + (blocker.isEmpty()
+                        ? "no node answers; "
+                                + Silence.explain(
+                                        channel.transport(),
+                                        channel.transport().peers(),
+                                        "check the addresses, the name, TLS and servesClients")
+                        : blocker);
         for (Iterator<Call<?>> all = waiting.iterator(); all.hasNext(); ) {
             Call<?> call = all.next();
             if (nowNanos - call.beganNanos >= call.timeoutNanos) {

@@ -4,6 +4,7 @@ package io.consenso.partitions.internal.route;
 
 import io.consenso.ConsensusException;
 import io.consenso.RequestFuture;
+import io.consenso.internal.advice.Silence;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.proto.Packet;
@@ -64,8 +65,11 @@ final class PlacementQueries {
             return;
         } else if (host.nanoTime() - beganNanos >= timeoutNanos) {
             callbacks.execute(() -> future.completeExceptionally(new ConsensusException.NotLeader(
-                    "the directory of the partitions '" + channel.names().set() + "' does not answer; see the health of"
-                            + " the nodes, and check the addresses, the name, TLS and servesClients",
+                    "the directory of the partitions '" + channel.names().set() + "' does not answer; "
+                            + Silence.explain(
+                                    channel.transport(),
+                                    channel.transport().peers(),
+                                    "see the health of the nodes, and check the addresses, the name, TLS and servesClients"),
                     Optional.empty())));
             return;
         }

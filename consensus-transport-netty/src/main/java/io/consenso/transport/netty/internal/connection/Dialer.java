@@ -282,13 +282,18 @@ public final class Dialer {
         ChannelFuture connecting = bootstrap.connect(next);
         channel = connecting.channel();
         connecting.addListener(done -> {
-            if (!done.isSuccess()) {
+            if (done.isSuccess()) {
+                link.onAttempt(null);
+            } else {
                 failed(ForeignText.reason(done.cause()));
             }
         });
     }
 
     private void failed(String reason) {
+        // Netty puts the name of the system call before the error, and the address after it.
+        String error = reason.replaceAll("^\\w+\\(\\.\\.\\) failed[^:]*: |: \\S*/\\S+$", "");
+        link.onAttempt(Addresses.format(address) + " (" + error + ")");
         endpoint.log().cannotConnect(link.peer(), reason);
     }
 }

@@ -5,6 +5,7 @@ package io.consenso.transport.netty.internal.connection;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Transport;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class Link {
     private final Receivers receivers;
     private volatile @Nullable Connection current;
     private volatile String lastAddress = "";
+    private volatile @Nullable String connectFailure;
     private volatile long contactNanos = System.nanoTime();
     private volatile long neededNanos = System.nanoTime();
 
@@ -64,12 +66,22 @@ public final class Link {
             return false;
         }
         current = connection;
+        connectFailure = null;
         if (stale != null) {
             stale.close();
             receivers.disconnected(peer, this::reaches);
         }
         receivers.connected(peer, this::reaches);
         return true;
+    }
+
+    /** Records the end of an attempt to open a socket. The failure is null if it has succeeded. */
+    void onAttempt(@Nullable String failure) {
+        connectFailure = failure;
+    }
+
+    public Optional<String> connectFailure() {
+        return current == null ? Optional.ofNullable(connectFailure) : Optional.empty();
     }
 
     /** Records that this process needs a connection and has none. */
