@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
  * Starts a replica in the same way on every process and at every start, and keeps its group at the wanted members.
@@ -97,7 +98,9 @@ public final class Autopilot implements AutoCloseable {
                 this::report,
                 scheduler,
                 watch.channel().isSubscribed());
-        executor = new StepExecutor(replica, name, options, scheduler::onNews);
+        // A node logs one line for the waits of all its partitions.
+        Level waitLevel = wanted instanceof ApprovedMembers ? Level.DEBUG : Level.INFO;
+        executor = new StepExecutor(replica, name, options, waitLevel, scheduler::onNews);
         quiescence = new Quiescence(watch, watched, exchange, options);
     }
 
@@ -151,7 +154,11 @@ public final class Autopilot implements AutoCloseable {
 
     private void look() {
         scheduler.resume();
-        reader.resume(look(replica.status()).wanted());
+        Local local = look(replica.status());
+        reader.resume(local.wanted());
+        if (local.report().health().isLive()) {
+            executor.logWait(host.nanoTime());
+        }
     }
 
     /** Every report comes from here, so a peer that has one learns when it is outdated. Any thread. */

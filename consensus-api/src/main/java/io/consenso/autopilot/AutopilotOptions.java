@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param interval how often it reads the wanted members and asks each process for its state. It acts on a list that has
  *     stayed the same for four intervals, and on answers to the questions of the last six. While nothing changes, one
- *     question to a process serves all groups
+ *     question to a process serves all groups. An expected wait is logged as a warning after 240 intervals
  * @param mayFound whether empty processes may found a group. Without this, a group whose disks are all lost waits for a
  *     restore instead of beginning empty
  * @param leaveTimeout how long {@link Autopilot#close} waits for the removal of a member that is not wanted any more. It

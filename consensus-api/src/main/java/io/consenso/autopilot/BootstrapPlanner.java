@@ -5,7 +5,10 @@ package io.consenso.autopilot;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
+import io.consenso.WaitLog.Advice;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,13 +26,16 @@ import java.util.function.Predicate;
  * answer as members, so C waits until their leader adds it.
  */
 record BootstrapPlanner(GroupView now) {
+    /** Founders that all answer need far less time, unless their settings differ. */
+    private static final long FOUNDING_NANOS_MAX = Duration.ofSeconds(45).toNanos();
+
     Step next() {
         Set<PeerId> answered = now.answers().keySet();
         List<PeerId> members = now.saying(answered, report -> report.phase() == Phase.MEMBER);
         if (now.own().phase() == Phase.RESTORED) {
             return now.ifSettled(asBackup());
         } else if (!members.isEmpty()) {
-            return new Step.Wait(awaitGroup(members));
+            return Step.Wait.expected(awaitGroup(members));
         } else if (now.own().hasGroup() || now.metGroupAt().isPresent()) {
             return new Step.Wait(awaitLostGroup());
         } else if (now.own().phase() == Phase.FOUNDING) {
@@ -60,26 +66,33 @@ record BootstrapPlanner(GroupView now) {
                         .orElse("");
     }
 
-    private String awaitLostGroup() {
-        return "a group exists or has existed, according to "
-                + (now.own().hasGroup()
-                        ? "the data of " + now.self()
-                        : now.metGroupAt().orElseThrow())
-                + ", but no member answers. Start the members. If all their data is lost, restore a backup;"
-                + " to begin empty, stop all processes, delete their data and start them";
+    private Advice awaitLostGroup() {
+        return Advice.expected("a group exists or has existed, according to "
+                        + (now.own().hasGroup()
+                                ? "the data of " + now.self()
+                                : now.metGroupAt().orElseThrow())
+                        + ", but no member answers. Start the members. If all their data is lost, restore a backup")
+                .withLastResort("To begin empty, which loses every command of that group, stop all processes,"
+                        + " delete their data and start them");
     }
 
-    private String awaitFounders() {
+    private Advice awaitFounders() {
         Membership founders = now.own().standing().founders().orElseThrow();
         List<PeerId> missing = founders.voters().stream()
                 .filter(peer -> !now.says(peer, report -> isFounding(report, founders)))
                 .toList();
-        return "founds the group " + founders
-                + (missing.isEmpty()
-                        ? ". If this lasts, see the logs: a founder may have another engine or other settings. Then"
-                                + " correct them, and delete its data"
-                        : ", and waits for " + missing
-                                + ". Start them. If the group was never formed, delete the data of " + now.self());
+        String founds = "founds the group " + founders;
+        if (!missing.isEmpty()) {
+            return Advice.expected(founds + ", and waits for " + missing + ". Start them")
+                    .withLastResort("If the group was never formed, delete the data of " + now.self()
+                            + ". It contains no commands, only the promise to found this group");
+        }
+        long nowNanos = Objects.requireNonNull(now.answers().get(now.self())).askedAtNanos();
+        return nowNanos - now.membersSinceNanos() < FOUNDING_NANOS_MAX
+                ? Advice.expected(founds)
+                : Advice.fault(founds
+                        + ", but the founders do not agree. See the logs: one may have another engine or other settings."
+                        + " Then correct them, and delete its data, which contains no commands yet");
     }
 
     private static boolean isFounding(Report report, Membership founders) {
@@ -88,10 +101,10 @@ record BootstrapPlanner(GroupView now) {
 
     private Step asBackup() {
         if (now.metGroupAt().isPresent()) {
-            return new Step.Wait("has a restored backup, but "
+            return Step.Wait.fault("has a restored backup, but "
                     + now.metGroupAt().get() + " belongs to a group. To join"
-                    + " that group, delete the data of " + now.self() + ". To use the backup, delete the data of all"
-                    + " others and restart " + now.self());
+                    + " that group, move the data of " + now.self() + " aside. To use the backup, which lacks all later"
+                    + " commands, move the data of all others aside and restart " + now.self());
         }
         Set<PeerId> wanted = now.wanted().members().keySet();
         return now.disagreement(wanted)
@@ -123,7 +136,7 @@ record BootstrapPlanner(GroupView now) {
                 .or(() -> blocker(needed, agrees, "found a group"))
                 .orElseGet(() -> founders.contains(now.self())
                         ? found(begun, founders)
-                        : new Step.Wait("waits until " + founders + " have founded the group"));
+                        : Step.Wait.expected("waits until " + founders + " have founded the group"));
     }
 
     private Step found(Optional<Membership> begun, Set<PeerId> founders) {
@@ -131,14 +144,14 @@ record BootstrapPlanner(GroupView now) {
             return new Step.Found(
                     begun.orElseGet(() -> Membership.of(founders, now.saying(founders, Report::isWitness))));
         } catch (IllegalArgumentException e) {
-            return new Step.Wait("cannot found a group: " + e.getMessage());
+            return Step.Wait.fault("cannot found a group: " + e.getMessage());
         }
     }
 
     private Optional<Step> unwanted(Set<PeerId> needed) {
         return needed.contains(now.self())
                 ? Optional.empty()
-                : Optional.of(new Step.Wait(now.self() + " is not among the wanted members " + needed));
+                : Optional.of(Step.Wait.expected(now.self() + " is not among the wanted members " + needed));
     }
 
     private Optional<Step> blocker(Set<PeerId> needed, Predicate<Report> agrees, String purpose) {
@@ -146,28 +159,31 @@ record BootstrapPlanner(GroupView now) {
                 needed.stream().filter(peer -> now.report(peer).isEmpty()).toList();
         return now.saying(needed, report -> !report.health().isLive() || !agrees.test(report)).stream()
                 .findFirst()
-                .map(peer -> "does not " + purpose + ", because " + peer + " "
-                        + objection(now.report(peer).orElseThrow()))
+                .map(peer -> objection(
+                        "does not " + purpose + ", because " + peer + " ",
+                        now.report(peer).orElseThrow()))
                 .or(() -> silent.isEmpty()
                         ? Optional.empty()
-                        : Optional.of("waits for an answer from " + silent + ", which may have the data of a group;"
-                                + " start all wanted members, each with this group"))
+                        : Optional.of(Advice.expected(
+                                "waits for an answer from " + silent + ", which may have the data of a group;"
+                                        + " start all wanted members, each with this group")))
                 .map(Step.Wait::new);
     }
 
-    private static String objection(Report report) {
+    private static Advice objection(String subject, Report report) {
         if (!report.health().isLive()) {
-            return "has stopped: " + report.health().problem().orElse("");
+            return Advice.fault(
+                    subject + "has stopped: " + report.health().problem().orElse(""));
         }
+        Optional<Advice> refusal = report.refusesFounding().map(reason -> Advice.fault(subject + reason));
         return switch (report.phase()) {
-            case EMPTY -> report.refusesFounding().orElse("is empty");
-            case RESTORED -> "has a restored backup, which only one process may have";
+            case EMPTY -> refusal.orElseGet(() -> Advice.fault(subject + "is empty"));
+            case RESTORED -> Advice.fault(subject + "has a restored backup, which only one process may have");
             case FOUNDING ->
-                report.refusesFounding()
-                        .orElseGet(() -> "founds the group "
-                                + report.standing().founders().orElseThrow()
-                                + "; if that was never formed, delete its data");
-            case OUTSIDE, MEMBER -> "belongs to a group";
+                refusal.orElseGet(() -> Advice.fault(subject + "founds the group "
+                                + report.standing().founders().orElseThrow())
+                        .withLastResort("If that was never formed, delete its data, which contains no commands"));
+            case OUTSIDE, MEMBER -> Advice.fault(subject + "belongs to a group");
         };
     }
 }

@@ -57,12 +57,12 @@ record GroupView(
     /** Returns why the list of this process cannot be followed: it is unknown, or one of these peers has another one. */
     Optional<Step> disagreement(Collection<PeerId> peers) {
         if (wanted.failure().isPresent()) {
-            return Optional.of(new Step.Wait(
+            return Optional.of(Step.Wait.fault(
                     "cannot read the wanted members: " + wanted.failure().get()));
         }
         return saying(peers, report -> !report.wanted().equals(wanted.members())).stream()
                 .findFirst()
-                .map(peer -> new Step.Wait(
+                .map(peer -> Step.Wait.expected(
                         difference(peer, report(peer).orElseThrow().wanted())));
     }
 
@@ -80,6 +80,6 @@ record GroupView(
     Step ifSettled(Step step) {
         return wanted.isSettled() || step instanceof Step.Wait || step instanceof Step.Rest
                 ? step
-                : new Step.Wait("waits a moment, in case the wanted members change again");
+                : Step.Wait.expected("waits a moment, in case the wanted members change again");
     }
 }

@@ -65,7 +65,7 @@ final class MembershipReconciler {
                     .map(now::ifSettled)
                     .toList();
         } catch (IllegalArgumentException e) {
-            return List.of(new Step.Wait("cannot reach the wanted members: " + e.getMessage()));
+            return List.of(Step.Wait.fault("cannot reach the wanted members: " + e.getMessage()));
         }
     }
 
@@ -89,7 +89,7 @@ final class MembershipReconciler {
     /** With old members, this process would take replaced storages for lost ones. */
     private Optional<Step> outdated(Set<PeerId> peers) {
         return first(peers, peerHealth::isAhead)
-                .map(peer -> new Step.Wait(peer + " knows newer members; "
+                .map(peer -> Step.Wait.expected(peer + " knows newer members; "
                         + (wanted.contains(now.self())
                                 ? "this replica waits for them"
                                 : "stop this process if it is not wanted")));
@@ -108,11 +108,17 @@ final class MembershipReconciler {
                 among(unhealthy, peerHealth::isForeign),
                 report -> report.health().isReady());
         if (isTooMany(serving, members.voters())) {
-            return Optional.of(new Step.Wait(
-                    serving + " serve another group or history; to join it, delete the data of " + now.self()));
+            return Optional.of(
+                    Step.Wait.fault(serving + " serve another group or history, which may lack commands that "
+                            + now.self() + " has. To join it, first copy and then delete the data of " + now.self()));
         }
-        return Optional.of(
-                new Step.Wait("waits for a healthy majority: " + peerHealth.describe(unhealthy) + lossBesideWitness()));
+        // Voters that run and have their data are only electing a leader, or catching up.
+        boolean isFault = isTooMany(
+                        among(members.voters(), peer -> !peerHealth.isUsable(peer) || peerHealth.hasLostStorage(peer)),
+                        members.voters())
+                || !lossBesideWitness().isEmpty();
+        String reason = "waits for a healthy majority: " + peerHealth.describe(unhealthy) + lossBesideWitness();
+        return Optional.of(isFault ? Step.Wait.fault(reason) : Step.Wait.expected(reason));
     }
 
     /** A witness elects no replica that lacks a command, so one lost disk can stop the group. */
@@ -132,7 +138,7 @@ final class MembershipReconciler {
         }
         List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
         List<PeerId> silent = among(voters, peer -> now.report(peer).isEmpty());
-        return Optional.of(new Step.Wait("the majority is lost"
+        return Optional.of(Step.Wait.fault("the majority is lost"
                 + (founding.isEmpty()
                         ? ": "
                         : ", unless " + founding
@@ -175,7 +181,7 @@ final class MembershipReconciler {
                     "stops the change to " + change.voters() + ": " + peerHealth.describe(behind),
                     members.withoutChange());
         }
-        return new Step.Wait("changes the voters to " + change.voters()
+        return Step.Wait.expected("changes the voters to " + change.voters()
                 + (behind.isEmpty() ? "" : ": " + peerHealth.describe(behind)));
     }
 
@@ -288,18 +294,20 @@ final class MembershipReconciler {
     private Step awaitWanted(List<PeerId> lacking) {
         Predicate<PeerId> isBarred = peer -> isSurplusWitness(peer)
                 || (members.contains(peer) && peerHealth.hasLostStorage(peer) && !mayLeave(peer));
-        return new Step.Wait(
-                lacking.stream().allMatch(isBarred)
-                        ? "cannot add " + lacking.get(0) + ", because at most half of the voters can be witnesses;"
-                                + " take a witness from the wanted members, or add a member with data"
-                        : peerHealth.describe(lacking));
+        if (lacking.stream().allMatch(isBarred)) {
+            return Step.Wait.fault(
+                    "cannot add " + lacking.get(0) + ", because at most half of the voters can be witnesses;"
+                            + " take a witness from the wanted members, or add a member with data");
+        }
+        String reason = peerHealth.describe(lacking);
+        return lacking.stream().anyMatch(peerHealth::isForeign) ? Step.Wait.fault(reason) : Step.Wait.expected(reason);
     }
 
     private List<Step> removeHealthy(List<PeerId> unwanted) {
         if (leader.filter(unwanted::contains).isPresent()) {
             List<Step> handOvers = handOvers();
             return handOvers.isEmpty()
-                    ? List.of(new Step.Wait("all wanted members are witnesses; add one with data"))
+                    ? List.of(Step.Wait.fault("all wanted members are witnesses; add one with data"))
                     : handOvers;
         }
         return first(unwanted, members::isWitness).or(() -> unwanted.stream().findFirst()).stream()

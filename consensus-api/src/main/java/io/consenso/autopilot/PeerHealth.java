@@ -112,7 +112,7 @@ record PeerHealth(GroupView now, long settleNanos) {
                     ? "does not answer (start it, or take it from the wanted members)"
                     : "does not answer (start it, so that it can be removed)";
         } else if (isForeign(peer)) {
-            return "has the data of another group or history (if that is the wrong one, delete it there)";
+            return "has the data of another group or history (if that is the wrong one, move it aside there)";
         } else if (now.members().contains(peer) && hasLostStorage(peer)) {
             return report.get().phase() == Phase.FOUNDING
                     ? "has lost its data, or still founds the group"

@@ -4,25 +4,34 @@ package io.consenso.autopilot;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.WaitLog.Advice;
 import java.util.Optional;
 
 /** What the autopilot does next. */
 sealed interface Step {
     /** Returns a line for operators, unless all is as wanted. */
-    Optional<String> advice();
+    Optional<Advice> advice();
 
     /** The group has the wanted members, and all are ready. */
     record Rest() implements Step {
         @Override
-        public Optional<String> advice() {
+        public Optional<Advice> advice() {
             return Optional.empty();
         }
     }
 
     /** Nothing can be done safely. */
-    record Wait(String reason) implements Step {
+    record Wait(Advice reason) implements Step {
+        static Wait expected(String reason) {
+            return new Wait(Advice.expected(reason));
+        }
+
+        static Wait fault(String reason) {
+            return new Wait(Advice.fault(reason));
+        }
+
         @Override
-        public Optional<String> advice() {
+        public Optional<Advice> advice() {
             return Optional.of(reason);
         }
     }
@@ -30,24 +39,24 @@ sealed interface Step {
     /** This replica begins to form a group. */
     record Found(Membership founders) implements Step {
         @Override
-        public Optional<String> advice() {
-            return Optional.of("founds the group " + founders);
+        public Optional<Advice> advice() {
+            return Optional.of(Advice.expected("founds the group " + founders));
         }
     }
 
     /** The leader changes the members. */
     record Change(String purpose, Membership next) implements Step {
         @Override
-        public Optional<String> advice() {
-            return Optional.of("the leader " + purpose);
+        public Optional<Advice> advice() {
+            return Optional.of(Advice.expected("the leader " + purpose));
         }
     }
 
     /** The leader is not wanted any more. */
     record HandOver(PeerId to) implements Step {
         @Override
-        public Optional<String> advice() {
-            return Optional.of("the leader hands over to " + to + ", because it is not wanted");
+        public Optional<Advice> advice() {
+            return Optional.of(Advice.expected("the leader hands over to " + to + ", because it is not wanted"));
         }
     }
 }

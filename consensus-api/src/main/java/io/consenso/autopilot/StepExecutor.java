@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.Status;
+import io.consenso.WaitLog;
 import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import java.util.Comparator;
@@ -13,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -28,14 +28,13 @@ final class StepExecutor {
     private final String name;
     private final AutopilotOptions options;
     private final Runnable onEnd;
+    private final WaitLog waits;
     private Optional<Attempt> last = Optional.empty();
 
     /** The last attempt of each step that is still possible. */
     private final Map<Step, Attempt> attempts = new HashMap<>();
 
-    private OptionalLong waitsSinceNanos = OptionalLong.empty();
     private Optional<CompletableFuture<Bytes>> waking = Optional.empty();
-    private Optional<String> logged = Optional.empty();
 
     /**
      * @param failure completes with the reason, or empty after a success
@@ -48,12 +47,21 @@ final class StepExecutor {
         }
     }
 
-    /** @param onEnd runs when a step has succeeded or failed */
-    StepExecutor(Replica replica, String name, AutopilotOptions options, Runnable onEnd) {
+    /**
+     * @param waitLevel the level at which expected waits are logged
+     * @param onEnd runs when a step has succeeded or failed
+     */
+    StepExecutor(Replica replica, String name, AutopilotOptions options, Level waitLevel, Runnable onEnd) {
         this.onEnd = onEnd;
         this.replica = replica;
         this.name = name;
         this.options = options;
+        waits = new WaitLog(
+                LOG,
+                name,
+                waitLevel,
+                2 * options.freshNanos(),
+                options.interval().toNanos());
     }
 
     /**
@@ -85,7 +93,7 @@ final class StepExecutor {
         String remark = isHeldBack.test(steps.get(0))
                 ? ", once the source of the wanted members has seen the last change"
                 : failureOf(steps.get(0)).map(why -> ", but that fails: " + why).orElse("");
-        advise(steps.get(0).advice().map(text -> text + remark), nowNanos);
+        replica.advise(waits.update(steps.get(0).advice().map(advice -> advice.append(remark)), nowNanos));
     }
 
     /**
@@ -111,7 +119,7 @@ final class StepExecutor {
 
     private void attempt(Step step, long index, long nowNanos) {
         LOG.atLevel(attempts.containsKey(step) ? Level.DEBUG : Level.INFO)
-                .log("{}: {}", name, step.advice().orElseThrow());
+                .log("{}: {}", name, step.advice().orElseThrow().text());
         Attempt attempt = new Attempt(index, nowNanos, begin(step), failureOf(step));
         attempts.put(step, attempt);
         last = Optional.of(attempt);
@@ -140,19 +148,8 @@ final class StepExecutor {
         return done.handle((result, failure) -> Optional.ofNullable(failure).map(ForeignText::reason));
     }
 
-    /** Warns only of what lasts, because each restart of a member causes a short wait. */
-    private void advise(Optional<String> advice, long nowNanos) {
-        replica.advise(advice);
-        if (advice.isEmpty()) {
-            logged.ifPresent(warning -> LOG.info("{}: the group has the wanted members, and all are ready", name));
-            logged = advice;
-            waitsSinceNanos = OptionalLong.empty();
-        } else if (waitsSinceNanos.isEmpty()) {
-            waitsSinceNanos = OptionalLong.of(nowNanos);
-        } else if (!advice.equals(logged) && nowNanos - waitsSinceNanos.getAsLong() >= 2 * options.freshNanos()) {
-            LOG.warn("{}: {}", name, ForeignText.line(advice.get()));
-            logged = advice;
-            waitsSinceNanos = OptionalLong.of(nowNanos);
-        }
+    /** Warns of a wait that has become overdue while the autopilot rests. Any thread. */
+    void logWait(long nowNanos) {
+        waits.tick(nowNanos);
     }
 }

@@ -3,6 +3,8 @@
 package io.consenso.coordination.service;
 
 import io.consenso.ForeignText;
+import io.consenso.WaitLog;
+import io.consenso.WaitLog.Advice;
 import io.consenso.spi.Host;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,6 +19,8 @@ final class Outage {
 
     private final Host host;
     private final long leaseNanos;
+    private final WaitLog waits = new WaitLog(LOG, "coordination");
+    private boolean hasAnswered;
     private OptionalLong sinceNanos = OptionalLong.empty();
     private volatile Optional<String> problem = Optional.empty();
 
@@ -40,15 +44,17 @@ final class Outage {
             String text = "no lock or role can be granted until a majority of the group answers: "
                     + ForeignText.reason(cause);
             problem = Optional.of(text);
-            LOG.warn("{}", text);
         }
+        // Before the first answer, the other members may still be starting.
+        waits.update(problem.map(text -> hasAnswered ? Advice.fault(text) : Advice.expected(text)), host.nanoTime());
     }
 
     void answered() {
+        hasAnswered = true;
         sinceNanos = OptionalLong.empty();
         if (problem.isPresent()) {
             problem = Optional.empty();
-            LOG.info("the group of the coordination service answers again");
+            waits.update(Optional.empty(), host.nanoTime());
         }
     }
 }

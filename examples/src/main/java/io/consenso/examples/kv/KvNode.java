@@ -266,15 +266,6 @@ final class KvNode implements Closeable {
         }
 
         @Override
-        public void onLeader(Optional<PeerId> leader, long epoch) {
-            LOG.info(
-                    "{}: leader in epoch {}: {}",
-                    self,
-                    epoch,
-                    leader.map(PeerId::value).orElse("none"));
-        }
-
-        @Override
         public void onMembership(Membership members) {
             LOG.info(
                     "{}: the members are {}{}",

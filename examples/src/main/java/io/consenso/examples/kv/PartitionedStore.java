@@ -5,7 +5,6 @@ package io.consenso.examples.kv;
 import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
-import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
@@ -81,7 +80,7 @@ final class PartitionedStore {
                     copies.add(partition, store.gauges());
                     return store;
                 })
-                .listener(partition -> new Reporter(node.self(), partition, copies))
+                .listener(partition -> new Reporter(partition, copies))
                 .start(node, bus.watch(members.wanted())));
         new PartitionedStore(settings, copies, bus, partitions).serve(node, clients, parts);
         // They close first, so that the node serves while its copies move away.
@@ -152,13 +151,10 @@ final class PartitionedStore {
     }
 
     /** Follows the replica of one partition. */
-    private record Reporter(PeerId self, int partition, LocalCopies copies) implements ReplicaListener {
+    private record Reporter(int partition, LocalCopies copies) implements ReplicaListener {
         @Override
         public void onRole(Role role, long epoch) {
             copies.setRole(partition, role, epoch);
-            if (role == Role.LEADER) {
-                LOG.info("{}: leads partition {} in epoch {}", self, partition, epoch);
-            }
         }
 
         @Override

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.bootstrap;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.WaitLog.Advice;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.core.log.FoundingRecord;
 import io.consenso.runtime.internal.core.log.GroupSetup;
@@ -127,39 +128,46 @@ final class Founding {
      * Returns why the founding does not end, and what the operator can do. A peer counts as silent if it has not answered
      * since the last call, because it may have stopped after its first answer.
      */
-    Optional<String> describeWait(List<PeerId> asked) {
+    Optional<Advice> describeWait(List<PeerId> asked) {
         List<PeerId> silent =
                 asked.stream().filter(peer -> !answeredLately.contains(peer)).toList();
         answeredLately.clear();
         List<PeerId> silentFounders = silent.stream().filter(this::isFounder).toList();
         PeerId self = context.self();
         if (!boundToOtherRecord().isEmpty()) {
-            return Optional.of(
-                    "cannot form the group, because " + boundToOtherRecord() + " have begun to form it with other"
-                            + " storages. If no founder is a member, stop all of them, delete their data and start them again");
+            return Optional.of(Advice.fault("cannot form the group, because " + boundToOtherRecord()
+                            + " have begun to form it with other storages")
+                    .withLastResort(
+                            "If no founder is a member, stop all of them, delete their data and start them again."
+                                    + " If one is a member, that would lose every command of the group"));
         } else if (founders.setup().founders().isEmpty() || knowsFounderInGroup()) {
             return Optional.empty();
         } else if (!inquiry.members().isEmpty()) {
-            return Optional.of("does not found the group, because it exists on " + inquiry.members()
+            String text = "does not found the group, because it exists on " + inquiry.members()
                     + ". Run consenso replace-disk " + self + ", or add it if it is no member any more. If they have"
                     + " no leader, "
                     + (context.replaceLostStorage()
                             ? "start " + self + " with a new, empty directory, and with join as well"
-                            : "run consenso recover"));
+                            : "run consenso recover");
+            return Optional.of(context.replaceLostStorage() ? Advice.expected(text) : Advice.fault(text));
         } else if (stored.record().isBound() && stored.record().idOf(self) != stored.storageId()) {
-            return Optional.of("does not found the group, because it was founded with another storage of " + self
-                    + ", and no member answers. "
-                    + (silent.isEmpty() ? "" : "Start " + silent + ", which may have its data. ")
-                    + "If the data of all members is lost, restore a backup. To begin empty instead, stop all founders"
-                    + " and delete their data before you start any of them");
+            return Optional.of(Advice.fault(
+                            "does not found the group, because it was founded with another storage of " + self
+                                    + ", and no member answers. "
+                                    + (silent.isEmpty() ? "" : "Start " + silent + ", which may have its data. ")
+                                    + "If the data of all members is lost, restore a backup")
+                    .withLastResort("To begin empty instead, which loses every command of the group, stop all founders"
+                            + " and delete their data before you start any of them"));
         } else if (!silentFounders.isEmpty()) {
             return Optional.of(
-                    "waits for all voters to form the group; no reply yet from " + silentFounders
-                            + ". If one of them has never run and cannot be started, start all others with the same formWithout");
+                    Advice.expected(
+                            "waits for all voters to form the group; no reply yet from " + silentFounders
+                                    + ". If one of them has never run and cannot be started, start all others with the same formWithout"));
         } else if (context.replaceLostStorage() && !inquiry.toAsk().isEmpty()) {
-            return Optional.of("does not found the group, because it replaces a lost storage, and " + inquiry.toAsk()
-                    + " may have the data. Start them. To found a new group, start " + self
-                    + " without replaceLostStorage");
+            return Optional.of(Advice.expected(
+                    "does not found the group, because it replaces a lost storage, and " + inquiry.toAsk()
+                            + " may have the data. Start them. To found a new group, start " + self
+                            + " without replaceLostStorage"));
         }
         return Optional.empty();
     }

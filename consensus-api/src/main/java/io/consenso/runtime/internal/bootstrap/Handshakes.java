@@ -192,7 +192,8 @@ public final class Handshakes {
         GroupConfig other = hello.header().getGroup();
         if (group().map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(other)))) {
             return "ignores " + hello.from() + ", which belongs to another group with the same name: "
-                    + GroupSetup.describe(other) + ". To add the replica that is wrong, start it "
+                    + GroupSetup.describe(other)
+                    + ". To add the replica that is wrong, move its data aside, and start it "
                     + "with an empty storage and join";
         }
         return "peer " + hello.from() + " was started for a group of " + GroupSetup.describe(other)

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.bootstrap;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.WaitLog;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.node.Backoff;
@@ -51,7 +52,7 @@ public final class JoinHandshake {
     private final Set<PeerId> helloSenders = new TreeSet<>();
 
     private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
-    private String warned = "";
+    private final WaitLog waits;
     private volatile boolean isComplete;
     private long helloAtNanos = LoopTask.NEVER;
 
@@ -73,6 +74,7 @@ public final class JoinHandshake {
         this.handshakes = handshakes;
         this.founding = founding;
         this.idUpgrade = idUpgrade;
+        waits = new WaitLog(LOG, context.name());
     }
 
     /** Lets a process enter the group, and asks for its storage id. */
@@ -187,7 +189,7 @@ public final class JoinHandshake {
             return Long.MAX_VALUE;
         }
         if (nowNanos >= backoff.dueAtNanos()) {
-            warnOfFounding(missing);
+            reportFounding(missing, nowNanos);
             founding.inquiry().onRound(nowNanos);
             missing.forEach(peer -> sendHello(peer, Envelope.ANY_STORAGE));
             if (missing.stream().anyMatch(this::isInvited)) {
@@ -225,21 +227,17 @@ public final class JoinHandshake {
                 || (handshakes.asksForReplacement() && stored.place().isPresent());
     }
 
-    /** Warns only after several seconds, because processes never start at the same moment. */
-    private void warnOfFounding(List<PeerId> others) {
+    /** Reports a wait only after several seconds, because processes never start at the same moment. */
+    private void reportFounding(List<PeerId> others, long nowNanos) {
         if (stored.isMember() || !backoff.isLongest()) {
             return;
         }
-        String problem = founding.describeWait(others).orElse("");
-        if (!problem.isEmpty() && !problem.equals(warned)) {
-            LOG.warn("{}: {}", context.name(), problem);
-        }
+        String problem = waits.update(founding.describeWait(others), nowNanos).orElse("");
         if (problem.isEmpty()) {
             context.problems().clear(HealthProblems.Kind.FOUNDING_WAITS);
         } else {
             context.problems().report(HealthProblems.Kind.FOUNDING_WAITS, problem);
         }
-        warned = problem;
     }
 
     void sendHello(PeerId peer, long storageId) {

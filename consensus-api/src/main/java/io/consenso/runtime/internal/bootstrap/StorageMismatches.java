@@ -5,6 +5,8 @@ package io.consenso.runtime.internal.bootstrap;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
+import io.consenso.WaitLog;
+import io.consenso.WaitLog.Advice;
 import io.consenso.runtime.internal.core.log.FoundingRecord;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import io.consenso.runtime.internal.core.log.GroupSetup;
@@ -33,8 +35,8 @@ public final class StorageMismatches {
     private final FrameSender frames;
     private final Handshakes handshakes;
     private final StorageIdUpgrade idUpgrade;
+    private final WaitLog waits;
     private volatile Optional<String> advice = Optional.empty();
-    private boolean isLogged;
 
     StorageMismatches(
             ReplicaContext context,
@@ -50,6 +52,7 @@ public final class StorageMismatches {
         this.frames = frames;
         this.handshakes = handshakes;
         this.idUpgrade = idUpgrade;
+        waits = new WaitLog(LOG, context.name());
     }
 
     void report(PeerId peer, long seen) {
@@ -74,7 +77,7 @@ public final class StorageMismatches {
             handshakes.ignore(
                     from,
                     "ignores " + from + ", which has the data of " + sender + ", another group or history. To add it,"
-                            + " start it with an empty storage and join");
+                            + " move its data aside, and start it with an empty storage and join");
         } else if (peers.isListed() && isOutdated(mismatch)) {
             handshakes.tellReplaced(from, storageId, otherId);
         } else if (stored.isMember() && !peers.isListed()) {
@@ -104,20 +107,25 @@ public final class StorageMismatches {
     private void advise() {
         advice = Optional.of(mismatchAdvice());
         // An autopilot replaces the storage by itself.
-        if (!isLogged && !setup.mayFound()) {
-            isLogged = true;
-            LOG.warn("{}: waits, because {}", context.name(), mismatchAdvice());
+        if (!setup.mayFound()) {
+            Advice wait = handshakes.asksForReplacement()
+                    ? Advice.expected(replacementAdvice())
+                    : Advice.fault("waits, because " + mismatchAdvice());
+            waits.update(Optional.of(wait), context.host().nanoTime());
         }
     }
 
     /** Call it when a member of the group has answered. */
     void onAnswer() {
         if (handshakes.asksForReplacement()) {
-            advice = Optional.of("waits until the leader has replaced the lost storage of " + context.self()
-                    + ". If this lasts, see the log of the leader, or the health of the other voters. If "
-                    + context.self()
-                    + " is no member any more, add it again. If no leader is elected, run consenso recover");
+            advice = Optional.of(replacementAdvice());
         }
+    }
+
+    private String replacementAdvice() {
+        return "waits until the leader has replaced the lost storage of " + context.self()
+                + ". If this lasts, see the log of the leader, or the health of the other voters. If " + context.self()
+                + " is no member any more, add it again. If no leader is elected, run consenso recover";
     }
 
     /** Call it when the members or the record have changed. */

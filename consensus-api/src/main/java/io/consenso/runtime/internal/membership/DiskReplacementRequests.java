@@ -187,7 +187,7 @@ final class DiskReplacementRequests {
                 warn(voter.peer, context.self() + " must first repair or restore its own data");
             } else if (!voter.equals(removed)) {
                 removed = voter;
-                LOG.warn(
+                LOG.info(
                         "{}: continues alone until {} has its new storage, as its operator has asked",
                         context.name(),
                         voter.peer);
@@ -239,7 +239,7 @@ final class DiskReplacementRequests {
             if (failure == null) {
                 failures.remove(peer);
                 context.problems().clear(HealthProblems.Kind.PEER_MISSES_LOG, peer);
-                LOG.warn("{}: has replaced the lost storage of {}, as its operator has asked", context.name(), peer);
+                LOG.info("{}: has replaced the lost storage of {}, as its operator has asked", context.name(), peer);
             } else {
                 warn(peer, String.valueOf(failure.getMessage()));
             }

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.node;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.engine.Progress;
+import io.consenso.internal.advice.LogsLeaders;
 import io.consenso.internal.calls.BlockedCallbacks;
 import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.CallbackExecutor;
@@ -179,12 +180,19 @@ public final class Callbacks {
         }
     }
 
-    /** Tells the listeners what has changed. */
+    /** Tells the listeners what has changed, and logs a new leader. */
     public void announce(Progress before, Progress after) {
         if (before.role() != after.role() || before.epoch() != after.epoch()) {
             tell(listener -> listener.onRole(after.role(), after.epoch()));
         }
         if (!before.leader().equals(after.leader()) || before.epoch() != after.epoch()) {
+            if (after.leader().isPresent() && listeners.stream().noneMatch(LogsLeaders.class::isInstance)) {
+                LOG.info(
+                        "{}: {} leads the group in epoch {}",
+                        name,
+                        after.leader().get(),
+                        after.epoch());
+            }
             tell(listener -> listener.onLeader(after.leader(), after.epoch()));
         }
         if (!before.membership().equals(after.membership())) {

@@ -267,6 +267,7 @@ public final class Controller {
             change.setHeader(header);
         }
         changed.stream()
+                .filter(row -> !row.getWantedList().equals(row.getHoldersList()))
                 .filter(row -> view.isFounded()
                         && !row.getWantedList()
                                 .equals(table.row(row.getPartition()).getWantedList()))

@@ -170,7 +170,7 @@ final class Agent {
                         .findFirst()
                         .map(partition -> "has " + settings.group(partition)
                                 + " from a backup or from another group or history, which it never deletes by itself; if that is the wrong one,"
-                                + " stop this node and delete its data"));
+                                + " stop this node and move its data aside"));
     }
 
     private void visitSoon(Collection<Integer> partitions) {

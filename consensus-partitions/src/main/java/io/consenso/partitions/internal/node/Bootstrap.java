@@ -3,6 +3,7 @@
 package io.consenso.partitions.internal.node;
 
 import io.consenso.PeerId;
+import io.consenso.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
@@ -29,6 +30,9 @@ import java.util.function.Predicate;
  * node cannot both found one.
  */
 final class Bootstrap {
+    private static final String START_OVER = "stop all nodes, delete their data and start them. That loses any backups"
+            + " that were restored on them; no node that answers has other commands";
+
     private final Settings settings;
     private final String self;
     private final LocalStore store;
@@ -77,7 +81,7 @@ final class Bootstrap {
     }
 
     /** Takes the next step. Returns what this node waits for. */
-    String proceed(WantedList list, Hello own, long nowNanos) {
+    Advice proceed(WantedList list, Hello own, long nowNanos) {
         answers.values()
                 .removeIf(answer -> nowNanos - answer.getAskedAtNanos() > settings.freshNanos()
                         || nowNanos - answer.getAskedAtNanos() < 0);
@@ -86,9 +90,10 @@ final class Bootstrap {
         if (own.getHoldsDirectory() && isDirectoryRestored()) {
             return blocker(list, all).orElseGet(() -> restore(list));
         } else if (hasMetDirectory || own.getKnowsDirectory()) {
-            return "the directory has no leader that this node can reach, so nothing moves. Start its nodes. If most of them"
-                    + " are lost, recover or restore the group "
-                    + settings.names().directory();
+            return Advice.expected(
+                    "the directory has no leader that this node can reach, so nothing moves. Start its nodes. If most of them"
+                            + " are lost, recover or restore the group "
+                            + settings.names().directory());
         }
         return blocker(list, all).orElseGet(() -> found(list, all));
     }
@@ -98,21 +103,25 @@ final class Bootstrap {
                 .anyMatch(held -> held.getPartition() == Names.DIRECTORY && held.getStage() == Holding.Stage.RESTORED);
     }
 
-    private Optional<String> blocker(WantedList list, Map<String, Hello> all) {
+    private Optional<Advice> blocker(WantedList list, Map<String, Hello> all) {
         Map<String, NodeState> states = new TreeMap<>();
         all.forEach((node, hello) -> states.put(node, hello.getState()));
         states.keySet().retainAll(list.members().keySet());
         List<String> silent = list.members().keySet().stream()
                 .filter(node -> !all.containsKey(node))
                 .toList();
+        // Lists may differ for a while during a start, but settings may not.
+        boolean isFault = list.failure().isPresent()
+                || (list.isSettled() && states.values().stream().allMatch(state -> state.getList() == list.digest()));
         return list.disagreement(self, settings, states)
+                .map(text -> isFault ? Advice.fault(text) : Advice.expected(text))
                 .or(() -> silent.isEmpty()
                         ? Optional.empty()
-                        : Optional.of("waits for an answer from " + silent
-                                + ", which may have data; start all wanted members"));
+                        : Optional.of(Advice.expected("waits for an answer from " + silent
+                                + ", which may have data; start all wanted members")));
     }
 
-    private String restore(WantedList list) {
+    private Advice restore(WantedList list) {
         List<String> others = answers.entrySet().stream()
                 .filter(node ->
                         node.getValue().getHoldsDirectory() || node.getValue().hasLeader())
@@ -120,15 +129,16 @@ final class Bootstrap {
                 .toList();
         String address = list.members().get(self);
         if (address == null) {
-            return "has a restored directory, but is not among the wanted members";
+            return Advice.fault("has a restored directory, but is not among the wanted members");
         } else if (!others.isEmpty()) {
-            return "does not use its restored directory, because " + others + " have one; delete the one that is wrong";
+            return Advice.fault(
+                    "does not use its restored directory, because " + others + " have one; move the wrong one aside");
         }
         begin(List.of(Channel.entry(self, address)), false);
-        return "continues the directory from its backup";
+        return Advice.expected("continues the directory from its backup");
     }
 
-    private String found(WantedList list, Map<String, Hello> all) {
+    private Advice found(WantedList list, Map<String, Hello> all) {
         Map<String, String> zones = new TreeMap<>();
         all.forEach((node, hello) -> zones.put(node, hello.getState().getZone()));
         zones.keySet().retainAll(list.members().keySet());
@@ -136,27 +146,30 @@ final class Bootstrap {
         Optional<String> blocker = planner.blocker(settings.copies());
         List<NodeEntry> promised = store.record().getPromisedList();
         if (blocker.isPresent()) {
-            return blocker.get();
+            return Advice.fault(blocker.get());
         } else if (!all.values().stream().allMatch(Hello::getMayFound)
                 && all.values().stream().noneMatch(Hello::getHasBackups)) {
-            return "may not found the partitions; start the nodes that have the data, restore a backup, or allow founding";
+            return Advice.fault(
+                    "may not found the partitions; start the nodes that have the data, restore a backup, or allow founding");
         } else if (all.values().stream().allMatch(hello -> hello.getPromisedCount() == 0)) {
             if (list.members().firstKey().equals(self)) {
                 agent.promise(planner.directory(List.of(), settings.copies()).stream()
                         .map(node -> Channel.entry(node, list.members().getOrDefault(node, "")))
                         .toList());
             }
-            return "waits until " + list.members().firstKey() + " has chosen the founders of the directory";
+            return Advice.expected(
+                    "waits until " + list.members().firstKey() + " has chosen the founders of the directory");
         } else if (!all.values().stream()
                 .allMatch(hello -> hello.getPromisedList().equals(promised))) {
-            return "waits until all nodes agree on the founders of the directory. If this lasts, stop all, delete their data and start them";
+            return Advice.expected("waits until all nodes agree on the founders of the directory")
+                    .withLastResort("To begin again, " + START_OVER);
         }
         List<String> founders = promised.stream().map(NodeEntry::getId).toList();
         if (founders.contains(self)) {
             begin(promised, true);
         }
-        return "waits until " + founders
-                + " have founded the directory. If one of them is gone, stop all nodes, delete their data and start them";
+        return Advice.expected("waits until " + founders + " have founded the directory")
+                .withLastResort("If one of them is gone, " + START_OVER);
     }
 
     private void begin(List<NodeEntry> founders, boolean mayFound) {

@@ -7,6 +7,7 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Status;
+import io.consenso.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
@@ -70,7 +71,7 @@ final class DirectoryLink {
     private int missedReplies;
     private int searches;
     private volatile boolean isLongSilent;
-    private volatile Optional<String> advice = Optional.of("looks for the directory");
+    private volatile Optional<Advice> advice = Optional.of(Advice.expected("looks for the directory"));
     private volatile Optional<String> refusal = Optional.empty();
     private volatile Optional<String> historyAdvice = Optional.empty();
 
@@ -99,7 +100,7 @@ final class DirectoryLink {
     }
 
     /** Returns what the directory waits for, or why this node has none. Any thread. */
-    Optional<String> advice() {
+    Optional<Advice> advice() {
         return advice;
     }
 
@@ -207,10 +208,11 @@ final class DirectoryLink {
             sendHello(list.members().keySet());
         }
         sendHello(directory.stream().map(node -> channel.connect(node).value()).toList());
-        String awaited = bootstrap.proceed(list, hello().build(), host.nanoTime());
+        Advice awaited = bootstrap.proceed(list, hello().build(), host.nanoTime());
         advice = Optional.of(foreignLeader
-                .map(other -> other + " leads another directory than the one that " + self
-                        + " follows. Check the wanted members; to join that one, delete the data of " + self)
+                .map(other -> Advice.fault(other + " leads another directory than the one that " + self
+                        + " follows. Check the wanted members. To join that one, which lacks the commands of this one,"
+                        + " move the data of " + self + " aside"))
                 .orElse(awaited));
     }
 
@@ -322,7 +324,7 @@ final class DirectoryLink {
         searches = 0;
         unwanted.clear();
         refusal = line(reply.getRefusal());
-        advice = refusal.or(() -> line(reply.getAdvice()));
+        advice = refusal.map(Advice::fault).or(() -> line(reply.getAdvice()).map(Advice::expected));
         if (reply.hasAssignment()) {
             assignmentVersion = reply.getAssignmentVersion();
             agent.assign(Optional.of(reply.getDirectory()), reply.getAssignment());

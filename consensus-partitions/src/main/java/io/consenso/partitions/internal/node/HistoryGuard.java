@@ -233,7 +233,7 @@ final class HistoryGuard {
             return Optional.of(inOtherDirectories(nowNanos))
                     .filter(nodes -> !nodes.isEmpty())
                     .map(nodes -> nodes + " follow another directory than " + self
-                            + ", and may serve other data. If this lasts, delete the data of the side that is wrong");
+                            + ", and may serve other data. If this lasts, move the data of the wrong nodes aside");
         }
         boolean isAll = stopped.contains(Names.DIRECTORY);
         String data = isAll ? "the data of " : "that copy on ";
@@ -243,6 +243,6 @@ final class HistoryGuard {
                         : conflicts.keySet() + " have another restore. Either may be the later one. If theirs is wrong")
                 + ", delete " + data
                 + "those nodes and start them, or take them from the wanted members. Otherwise delete " + data
-                + self);
+                + self + ". Copy it first, because the other side lacks the commands that only this data has");
     }
 }

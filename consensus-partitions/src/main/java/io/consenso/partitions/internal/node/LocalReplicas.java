@@ -6,6 +6,7 @@ import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.internal.advice.LogsLeaders;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.internal.directory.DirectoryMachine;
@@ -37,6 +38,7 @@ final class LocalReplicas {
     private final CheckedFactory factory;
     private final Node node;
     private final NodeAccess access;
+    private final LeaderLog leaders;
     private final ConcurrentNavigableMap<Integer, HeldReplica> running = new ConcurrentSkipListMap<>();
 
     /** The nodes of this set. Without {@code servesClients}, they are the only clients. */
@@ -44,11 +46,12 @@ final class LocalReplicas {
 
     private volatile Set<Integer> suspended = Set.of();
 
-    LocalReplicas(Settings settings, CheckedFactory factory, Node node, NodeAccess access) {
+    LocalReplicas(Settings settings, CheckedFactory factory, Node node, NodeAccess access, LeaderLog leaders) {
         this.settings = settings;
         this.factory = factory;
         this.node = node;
         this.access = access;
+        this.leaders = leaders;
         nodes.add(node.self());
     }
 
@@ -88,7 +91,7 @@ final class LocalReplicas {
                                 : settings.replicas().toBuilder()
                                         .servesClients(true)
                                         .build())
-                .listener(new Changes(onChange));
+                .listener(new Changes(partition, leaders, onChange));
         if (!isDirectory) {
             factory.listener(partition).ifPresent(replica::listener);
         }
@@ -135,7 +138,8 @@ final class LocalReplicas {
         HeldReplica.closeAll(all);
     }
 
-    private record Changes(Runnable onChange) implements ReplicaListener {
+    private record Changes(int partition, LeaderLog leaders, Runnable onChange)
+            implements ReplicaListener, LogsLeaders {
         @Override
         public void onRole(Role role, long epoch) {
             onChange.run();
@@ -143,6 +147,7 @@ final class LocalReplicas {
 
         @Override
         public void onLeader(Optional<PeerId> leader, long epoch) {
+            leaders.onLeader(partition, leader);
             onChange.run();
         }
 
@@ -154,6 +159,11 @@ final class LocalReplicas {
         @Override
         public void onHalted(Throwable cause) {
             onChange.run();
+        }
+
+        @Override
+        public void onClosed() {
+            leaders.remove(partition);
         }
     }
 }

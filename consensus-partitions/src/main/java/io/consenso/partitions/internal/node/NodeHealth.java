@@ -6,6 +6,7 @@ import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing;
+import io.consenso.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Tells whether this node serves its share, and what the partitions wait for. Thread-safe. */
@@ -25,18 +27,22 @@ record NodeHealth(
         LocalReplicas replicas,
         Agent agent,
         DirectoryLink link,
-        CheckedFactory factory) {
-
+        CheckedFactory factory,
+        Function<Advice, String> wording) {
     Optional<String> advice() {
+        return awaited().map(wording);
+    }
+
+    Optional<Advice> awaited() {
         return Stream.of(
-                        factory.problem().or(agent::problem).map(problem -> self + ": " + problem),
-                        link.historyAdvice(),
+                        factory.problem().or(agent::problem).map(problem -> Advice.fault(self + ": " + problem)),
+                        link.historyAdvice().map(Advice::fault),
                         link.advice().filter(any -> !agent.isReplaced()),
-                        ofBackup(),
-                        mayNotFound())
+                        ofBackup().map(Advice::expected),
+                        mayNotFound().map(Advice::fault))
                 .flatMap(Optional::stream)
-                .distinct()
-                .reduce((left, right) -> left + "; " + right);
+                // The directory repeats the problem of this node.
+                .reduce((left, right) -> left.text().contains(right.text()) ? left : left.and(right));
     }
 
     /** Returns why a backup that should continue does not. Its autopilot remembers the old group until a restart. */

@@ -7,6 +7,7 @@ import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.PeerId;
+import io.consenso.WaitLog;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.client.ClientOptions;
 import io.consenso.partitions.internal.base.Channel;
@@ -34,11 +35,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /** Connects the parts that run on each node, and ends them. Thread-safe. */
 public final class PartitionNode {
     private static final Logger LOG = ForeignText.logger(PartitionNode.class);
-    private static final long WARN_AFTER_NANOS = Duration.ofSeconds(6).toNanos();
+    private static final long QUIET_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final Settings settings;
     private final String name;
@@ -52,17 +54,14 @@ public final class PartitionNode {
     private final Agent agent;
     private final DirectoryLink link;
     private final Lookups lookups;
+    private final WaitLog waits;
+    private final LeaderLog leaders;
     private final NodeHealth health;
     private final Router router;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private volatile boolean isDraining;
     private volatile boolean isClosed;
-
-    // Lane only.
-    private Optional<String> advice = Optional.empty();
-    private Optional<String> logged = Optional.empty();
-    private long adviceSinceNanos;
 
     private PartitionNode(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
             throws IOException {
@@ -72,14 +71,17 @@ public final class PartitionNode {
         host = node.host();
         access = new NodeAccess(node);
         store = new LocalStore(settings, access, node.self());
-        replicas = new LocalReplicas(settings, factory, node, access);
+        leaders = new LeaderLog(name);
+        replicas = new LocalReplicas(settings, factory, node, access, leaders);
         channel = new Channel(
                 node.transport(), host.lane(settings.names().set() + "-partitions"), settings.names(), true);
         reader = new ListReader(settings, wanted, node, replicas::addNode);
         agent = new Agent(settings, node, channel, store, replicas);
         link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader);
         lookups = new Lookups(channel, store, replicas, agent, reader, link);
-        health = new NodeHealth(settings, self, store, replicas, agent, link, factory);
+        waits = new WaitLog(LOG, name, Level.INFO, QUIET_NANOS, settings.intervalNanos());
+        health = new NodeHealth(
+                settings, self, store, replicas, agent, link, factory, advice -> waits.text(advice, host.nanoTime()));
         ReplicaOptions options = settings.replicas();
         router = new Router(
                 channel,
@@ -149,22 +151,10 @@ public final class PartitionNode {
 
     private void tick() {
         link.tick();
-        logAdvice();
+        waits.update(health.awaited(), host.nanoTime());
+        leaders.tick(host.nanoTime());
         if (isDraining && isDrained()) {
             drained.complete(true);
-        }
-    }
-
-    /** Warns only of what lasts, because each restart, election and move causes a short wait. */
-    private void logAdvice() {
-        Optional<String> now = advice();
-        if (!now.equals(advice)) {
-            advice = now;
-            adviceSinceNanos = host.nanoTime();
-        } else if (!now.equals(logged) && host.nanoTime() - adviceSinceNanos >= WARN_AFTER_NANOS) {
-            logged = now;
-            now.ifPresentOrElse(
-                    text -> LOG.warn("{}: {}", name, text), () -> LOG.info("{}: waits for nothing any more", name));
         }
     }
 

@@ -16,7 +16,6 @@ import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
-import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
@@ -316,7 +315,7 @@ final class MemberGroups extends Groups {
 
     @SuppressWarnings("deprecation") // for consenso.replace-lost-storage
     private Replica.Builder builder(String group) {
-        Replica.Builder replica = node.replica(group).engine(engine).listener(new LeaderLog(group));
+        Replica.Builder replica = node.replica(group).engine(engine);
         if (peers.wanted().isPresent()) {
             // The autopilot asks each other member whether it is a witness.
             return replica.witnesses(
@@ -413,13 +412,6 @@ final class MemberGroups extends Groups {
             node.close();
         } finally {
             peers.pods().ifPresent(StatefulSetMembers::close);
-        }
-    }
-
-    private record LeaderLog(String group) implements ReplicaListener {
-        @Override
-        public void onLeader(Optional<PeerId> leader, long epoch) {
-            leader.ifPresent(id -> LOG.info("{} leads the group '{}' in epoch {}", id, group, epoch));
         }
     }
 }

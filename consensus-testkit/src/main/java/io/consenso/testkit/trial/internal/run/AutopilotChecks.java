@@ -201,8 +201,11 @@ final class AutopilotChecks {
         lists.agreeOn(wanted);
         operator.startWanted();
         Duration patience = interval.multipliedBy(40).plus(group.timeouts(5));
+        // Each founder waits for 240 intervals before it advises deleting its data.
+        Duration withheld = interval.multipliedBy(founding.founders().isPresent() ? 0 : 240L * wanted.size());
         long deadline = simulation.now()
                 + patience.multipliedBy(6)
+                        .plus(withheld)
                         .plus(group.timeoutsToCatchUp(20).multipliedBy(wanted.size()))
                         .toNanos();
         while (true) {

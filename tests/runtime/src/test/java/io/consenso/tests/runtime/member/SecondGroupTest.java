@@ -434,6 +434,10 @@ class SecondGroupTest extends HistoryTest {
         cluster.peers().forEach(cluster::crash);
         cluster.peers().forEach(this::restart);
         run(120_000);
+        assertThat(problem(N1))
+                .contains("another storage of n1", "restore a backup")
+                .doesNotContain("delete");
+        run(30_000);
         assertThat(cluster.peers())
                 .allSatisfy(peer -> assertThat(problem(peer))
                         .contains("another storage of " + peer, "restore a backup", "stop all founders"));
