@@ -33,6 +33,7 @@ module io.consenso.api {
             io.consenso.raft;
     exports io.consenso.forwarding;
     exports io.consenso.internal.advice to
+            io.consenso.coordination,
             io.consenso.partitions;
     exports io.consenso.internal.calls to
             io.consenso.coordination,

@@ -5,7 +5,7 @@ package io.consenso.autopilot;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
-import io.consenso.WaitLog.Advice;
+import io.consenso.internal.advice.WaitLog.Advice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -4,7 +4,7 @@ package io.consenso.autopilot;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.WaitLog.Advice;
+import io.consenso.internal.advice.WaitLog.Advice;
 import java.util.Optional;
 
 /** What the autopilot does next. */

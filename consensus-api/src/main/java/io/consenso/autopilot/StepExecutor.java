@@ -6,7 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.Status;
-import io.consenso.WaitLog;
+import io.consenso.internal.advice.WaitLog;
 import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import java.util.Comparator;

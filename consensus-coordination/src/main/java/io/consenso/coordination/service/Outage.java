@@ -3,8 +3,8 @@
 package io.consenso.coordination.service;
 
 import io.consenso.ForeignText;
-import io.consenso.WaitLog;
-import io.consenso.WaitLog.Advice;
+import io.consenso.internal.advice.WaitLog;
+import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.spi.Host;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -4,8 +4,8 @@ package io.consenso.runtime.internal.bootstrap;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.WaitLog.Advice;
 import io.consenso.engine.EngineFactory;
+import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.runtime.internal.core.log.FoundingRecord;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.StoredState;

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.bootstrap;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.WaitLog;
+import io.consenso.internal.advice.WaitLog;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.node.Backoff;

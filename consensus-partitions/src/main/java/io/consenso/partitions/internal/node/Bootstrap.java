@@ -3,7 +3,7 @@
 package io.consenso.partitions.internal.node;
 
 import io.consenso.PeerId;
-import io.consenso.WaitLog.Advice;
+import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;

@@ -7,7 +7,7 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Status;
-import io.consenso.WaitLog.Advice;
+import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;

@@ -6,7 +6,7 @@ import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing;
-import io.consenso.WaitLog.Advice;
+import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;

@@ -1,7 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso;
+package io.consenso.internal.advice;
 
+import io.consenso.ForeignText;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -12,7 +13,6 @@ import org.slf4j.event.Level;
  * information. A wait whose advice has stayed the same for minutes is <em>overdue</em>: it becomes a warning, and shows
  * its last resort. Thread-safe.
  */
-@Internal
 @SuppressWarnings("exports") // only modules that log use it
 public final class WaitLog {
     /** Exceeds the time that a slow process needs to restart. */
@@ -42,7 +42,6 @@ public final class WaitLog {
      * @param isFault false if a healthy start, restart or replacement causes this wait too
      * @param lastResort a remedy that deletes data, and what it would lose; empty if there is none
      */
-    @Internal
     public record Advice(String text, boolean isFault, String lastResort) {
         /** Returns the advice for a wait that normally ends by itself. */
         public static Advice expected(String text) {
