@@ -194,14 +194,21 @@ class FirstSightMutantTest {
         }
     }
 
-    /** Runs one case of {@code split-disk} with several seeds, because n2 must win an election. */
+    /** Runs one case of {@code split-disk} with few seeds, so that it cannot come to depend on a rare one. */
     static final class SplitCase extends Finder {
+        /**
+         * n2 and n3 must acknowledge commands before n3 loses its disk. Their leader commits its no-op in phase 10, and
+         * serves until the silence skips to phase 13.
+         */
+        static final String FAULTS = "cut:n3/n4@0-13 cut:n2,n3/n1,n4@5-14 replace:n3@13 down:n2@14-";
+
+        private static final int SEEDS = 4;
+
         @Override
         Stream<String> failures(Protocol protocol, String script) {
             Subject subject = new Subject(Script.named(script), protocol, false);
-            return LongStream.range(0, SEEDS_MAX)
-                    .mapToObj(seed ->
-                            Case.parse(subject, seed, "cut:n3/n4@0-10 cut:n2,n3/n1,n4@5-11 replace:n3@10 down:n2@11-"))
+            return LongStream.range(0, SEEDS)
+                    .mapToObj(seed -> Case.parse(subject, seed, FAULTS))
                     .flatMap(Finder::failureOf);
         }
     }

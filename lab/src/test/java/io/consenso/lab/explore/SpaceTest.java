@@ -112,7 +112,7 @@ class SpaceTest {
         Space space = new Space(subject);
         Map.of(
                         "lost-disk", "down:n2@0-6 lose:Append:n1/n2,n4@4- rejoin:n3@6 down:n1@9-",
-                        "split-disk", "cut:n3/n4@0-10 cut:n2,n3/n1,n4@5-11 replace:n3@10 down:n2@11-",
+                        "split-disk", FirstSightMutantTest.SplitCase.FAULTS,
                         "returning-disk", "confirm:n3@2 down:n2@2-9 return:n3@9")
                 .forEach((name, text) -> {
                     Family family = space.family(name);

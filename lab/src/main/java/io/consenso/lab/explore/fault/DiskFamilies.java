@@ -24,8 +24,11 @@ public record DiskFamilies(Nodes nodes, int phases, List<Condition> conditions) 
     /** For how many phases after the loss the other holder of these entries may still run. */
     private static final int PHASES_AFTER = 3;
 
-    /** How many phases it takes at most until a new leader has acknowledged a command. */
-    private static final int PHASES_OF_ELECTION = 5;
+    /**
+     * How many phases it takes at most until a new leader has acknowledged a command. The election takes four, and the
+     * first frame of each rare kind adds one.
+     */
+    private static final int PHASES_OF_ELECTION = 8;
 
     /** How many phases the replacement of a disk takes at most. */
     private static final int PHASES_OF_REPLACEMENT = 12;
