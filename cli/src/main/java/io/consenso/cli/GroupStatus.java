@@ -102,8 +102,8 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                     Stream.ofNullable(advice).filter(text -> !health.contains(text)));
         }
 
-        List<String> cells() {
-            return Stream.of(id, role, epoch, committed, applied, snapshot, problem())
+        List<String> cells(boolean withRemarks) {
+            return Stream.of(id, role, epoch, committed, applied, snapshot, withRemarks ? health : problem())
                     .map(value -> Objects.toString(value, "-"))
                     .toList();
         }
@@ -159,14 +159,21 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         if (members.isEmpty()) {
             return List.of(NO_ANSWER);
         }
+        Map<String, Set<String>> advisers = advisers();
+        // A row keeps its whole health, unless the table would then repeat advice.
+        boolean isShared = advisers.values().stream().anyMatch(ids -> ids.size() > 1);
+        advisers.keySet()
+                .removeIf(text -> !isShared
+                        && members.stream().anyMatch(row -> row.health().contains(text)));
         List<String> head = List.of("ID", "ROLE", "EPOCH", "COMMITTED", "APPLIED", "SNAPSHOT", "HEALTH");
         List<String> lines = new ArrayList<>(PrintingCommand.table(
-                Stream.concat(Stream.of(head), members.stream().map(Row::cells)).toList()));
+                Stream.concat(Stream.of(head), members.stream().map(row -> row.cells(!isShared)))
+                        .toList()));
         lines.addAll(differences());
         toleratedFailures().ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
         migration().ifPresent(lines::add);
         consumers().forEach(consumer -> lines.add(consumer.line()));
-        advisers().forEach((text, ids) -> lines.add(adviceLine(text, ids)));
+        advisers.forEach((text, ids) -> lines.add(adviceLine(text, ids)));
         return lines;
     }
 
