@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
@@ -21,7 +22,7 @@ class UnreachableNodeTest {
     void aRefusedConnectionIsNamedInPlaceOfAnyGuess(String command) throws IOException {
         // The socket reserves the port, but does not listen.
         try (Socket reserved = new Socket()) {
-            reserved.bind(new InetSocketAddress("127.0.0.1", 0));
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String address = "127.0.0.1:" + reserved.getLocalPort();
             StringWriter errors = new StringWriter();
 
