@@ -48,7 +48,19 @@ public enum Format {
     REFUSED_COMMANDS(4, options -> true),
 
     /** Entries carry the parts of a migration, snapshots its progress, and the digest covers a rise of the version. */
-    MIGRATIONS(4, options -> true);
+    MIGRATIONS(4, options -> true),
+    /** The parts of a migration describe their result for the manifest of the state. */
+    MANIFEST(5, options -> true),
+    /** A timer whose command cannot be decoded is kept. */
+    KEPT_TIMERS(5, options -> true),
+    /** A migration ends only when every member can use its result. */
+    CHECKED_MIGRATIONS(5, options -> true),
+    /** Members whose difference was accepted continue with one state. */
+    CONVERGENCE(5, options -> true),
+    /** Members tell each other which outcomes they have computed, so that a reply can wait for a majority. */
+    CONFIRMED_OUTCOMES(5, options -> true),
+    /** The version of the application can wait for the operator. */
+    MANUAL_VERSION(5, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;
