@@ -5,7 +5,7 @@ package io.consenso;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes the members and the leader of a group. Get it from {@code Replica.admin()} on any member, or from {@code
+ * Changes the members, the leader and the version of a group. Get it from {@code Replica.admin()} on any member, or from {@code
  * Client.admin()} in another process.
  *
  * <pre>{@code
@@ -76,5 +76,18 @@ public interface GroupAdmin {
     default CompletableFuture<Void> removeConsumer(String name) {
         return CompletableFuture.failedFuture(
                 new ConsensusException.NotSupported(getClass().getName() + " does not implement removeConsumer(name)"));
+    }
+
+    /**
+     * Raises the version of the group to that of its builds, which ends the way back to a former build. Only a group with
+     * the option {@code autoRaiseVersion(false)} needs this call. The future completes with the version when the log has
+     * it, also if it had it before. If the version has a migration, it takes effect when that has ended.
+     *
+     * <p>The call is refused while the members change, or if a member does not answer, is not ready, or has an older build
+     * than another one. The message names these members. After {@link ConsensusException.OutcomeUnknown}, repeat the call.
+     */
+    default CompletableFuture<Version> raiseVersion() {
+        return CompletableFuture.failedFuture(
+                new ConsensusException.NotSupported(getClass().getName() + " does not implement raiseVersion()"));
     }
 }

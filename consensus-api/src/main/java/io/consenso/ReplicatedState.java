@@ -42,7 +42,7 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * with {@code ReplicaOptions.version}, and always will. Every replica calls this method at the same position between
      * two commands, so the state machine can change what its commands do from here on. It can also write snapshots in the
      * new format; before, some members could not read them. A replica that starts or restores a snapshot calls it before
-     * {@link #restore}. A group starts with version 1, and may skip versions.
+     * {@link #restore}. A state starts with version 1, and may skip versions.
      *
      * <p>Commands wait until it returns, so convert a large state in a {@linkplain MigratingState migration}; the call then
      * follows its last part. An exception halts the replica before the version takes effect. A corrected build continues

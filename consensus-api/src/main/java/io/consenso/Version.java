@@ -10,7 +10,7 @@ package io.consenso;
  * @param application the commands and snapshots of the application, from 1; see {@code ReplicaOptions.version}
  */
 public record Version(int library, int application) {
-    /** The version of a new group. */
+    /** The version of a group before its log has any other. */
     public static final Version FIRST = new Version(1, 1);
 
     /** Returns whether a replica that supports this version understands a group of the other version. */

@@ -10,9 +10,11 @@ import io.consenso.GroupIdentity;
 import io.consenso.MappedFuture;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.BackupWriter;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.CheckReply;
@@ -142,6 +144,15 @@ public final class Admin implements GroupAdmin {
         CompletableFuture<String> removed = client.call(
                 ClientRequest.newBuilder().setRemoveConsumer(name), FallbackTarget.TO_LEADER, timeout, answer -> name);
         return MappedFuture.of(removed, ignored -> null);
+    }
+
+    @Override
+    public CompletableFuture<Version> raiseVersion() {
+        return client.call(
+                ClientRequest.newBuilder().setRaiseVersion(true),
+                FallbackTarget.TO_LEADER,
+                timeout,
+                answer -> EntryCodec.fromProto(answer.reply().getVersion()));
     }
 
     /** Returns the members that this member knows to differ from the group. */

@@ -8,9 +8,11 @@ import io.consenso.Health;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.MemberReport;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.OptionalInt;
 /** All that a member has reported about itself and its group. With an older build, only the status has a value. */
 public final class MemberDetails {
     private final MemberStatus status;
+    private final Optional<Version> build;
+    private final Optional<Version> version;
     private final Optional<String> advice;
     private final OptionalInt toleratedFailures;
     private final List<Divergence> divergences;
@@ -37,6 +41,8 @@ public final class MemberDetails {
                 report.getSnapshotIndex(),
                 MembershipCodec.decode(report.getMembership()),
                 new Health(report.getLive(), line(report.hasProblem(), report.getProblem())));
+        build = report.hasBuild() ? Optional.of(EntryCodec.fromProto(report.getBuild())) : Optional.empty();
+        version = report.hasVersion() ? Optional.of(EntryCodec.fromProto(report.getVersion())) : Optional.empty();
         advice = line(report.hasAdvice(), report.getAdvice());
         toleratedFailures =
                 report.hasToleratedFailures() ? OptionalInt.of(report.getToleratedFailures()) : OptionalInt.empty();
@@ -62,6 +68,16 @@ public final class MemberDetails {
     /** Returns the role, the log positions and the health. */
     public MemberStatus status() {
         return status;
+    }
+
+    /** Returns the newest version that the build of the member supports. Empty if it runs release 0.4 or older. */
+    public Optional<Version> buildVersion() {
+        return build;
+    }
+
+    /** Returns the version that is in effect on the member. Empty for a witness, and for release 0.4 or older. */
+    public Optional<Version> version() {
+        return version;
     }
 
     /** Returns {@link io.consenso.runtime.Replica#advice}: what the autopilot waits for. */

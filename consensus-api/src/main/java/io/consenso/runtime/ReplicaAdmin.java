@@ -8,8 +8,10 @@ import io.consenso.GroupAdmin;
 import io.consenso.MappedFuture;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.replica.RunningReplica;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
@@ -60,6 +62,12 @@ public final class ReplicaAdmin implements GroupAdmin {
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
         return call(ClientRequest.newBuilder().setRemoveConsumer(name), reply -> null);
+    }
+
+    @Override
+    public CompletableFuture<Version> raiseVersion() {
+        return call(
+                ClientRequest.newBuilder().setRaiseVersion(true), reply -> EntryCodec.fromProto(reply.getVersion()));
     }
 
     private CompletableFuture<Membership> change(Membership requested, boolean isForced) {

@@ -151,6 +151,14 @@ public final class ReplicaOptions {
         return set.version;
     }
 
+    public int oldestVersion() {
+        return set.oldestVersion;
+    }
+
+    public boolean autoRaiseVersion() {
+        return set.autoRaiseVersion;
+    }
+
     public int libraryVersion() {
         return set.libraryVersion;
     }
@@ -296,6 +304,8 @@ public final class ReplicaOptions {
         private long cacheBytes = 16L << 20;
         private List<PeerId> preferredLeaders = List.of();
         private int version = 1;
+        private int oldestVersion = 1;
+        private boolean autoRaiseVersion = true;
         private int libraryVersion = Format.NEWEST;
         private boolean compressSnapshots;
         private Optional<Boolean> snapshotOnClose = Optional.empty();
@@ -451,6 +461,27 @@ public final class ReplicaOptions {
          */
         public Builder version(int newest) {
             version = newest;
+            return this;
+        }
+
+        /**
+         * Sets the oldest {@link #version} that the state machine still supports. It then needs no code for earlier versions,
+         * and no migration steps up to this one. The replica refuses a snapshot, log, backup or group of an earlier
+         * version, and leaves that data as it is. So first let each member take a snapshot at this version. Default: 1.
+         */
+        public Builder oldestVersion(int oldest) {
+            oldestVersion = oldest;
+            return this;
+        }
+
+        /**
+         * Sets whether the version of the group rises as soon as all members support a higher one. If any member has false,
+         * both {@link #version} and {@link #libraryVersion} wait for {@link io.consenso.GroupAdmin#raiseVersion} or
+         * {@code consenso raise-version}, and members can return to the former build until then. A new group starts at the
+         * version of its founders in either case. Default: true.
+         */
+        public Builder autoRaiseVersion(boolean raises) {
+            autoRaiseVersion = raises;
             return this;
         }
 
@@ -615,6 +646,10 @@ public final class ReplicaOptions {
             requirePositive("snapshotBytesPerSecond", snapshotBytesPerSecond);
             requirePositive("cacheBytes", cacheBytes);
             requirePositive("version", version);
+            if (oldestVersion < 1 || oldestVersion > version) {
+                throw new IllegalArgumentException(
+                        "oldestVersion must be from 1 to the version " + version + ", is " + oldestVersion);
+            }
             if (libraryVersion < 1 || libraryVersion > Format.NEWEST) {
                 throw new IllegalArgumentException(
                         "libraryVersion must be from 1 to " + Format.NEWEST + ", is " + libraryVersion);

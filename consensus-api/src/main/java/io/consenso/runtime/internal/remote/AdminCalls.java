@@ -8,13 +8,16 @@ import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
+import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.CheckReply;
@@ -50,6 +53,9 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                         .thenApply(done -> ClientReply.newBuilder());
             case REMOVE_CONSUMER ->
                 replica.removeConsumer(request.getRemoveConsumer()).thenApply(name -> ClientReply.newBuilder());
+            case RAISE_VERSION ->
+                replica.raiseVersion()
+                        .thenApply(raised -> ClientReply.newBuilder().setVersion(EntryCodec.toProto(raised)));
             case CHECKPOINT -> checkpoint(request.getCheckpoint());
             case CHECK ->
                 replica.check()
@@ -94,7 +100,12 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                 .setSnapshotIndex(status.snapshotIndex())
                 .setMembership(MembershipCodec.toByteString(status.membership()))
                 .addAllConsumers(replica.consumers())
+                .setBuild(EntryCodec.toProto(new Version(
+                        context.options().libraryVersion(), context.options().version())))
                 .setLive(health.isLive());
+        if (status.role() != Role.WITNESS) {
+            report.setVersion(EntryCodec.toProto(status.version()));
+        }
         health.problem().ifPresent(report::setProblem);
         replica.advice().ifPresent(report::setAdvice);
         replica.toleratedFailures().ifPresent(report::setToleratedFailures);

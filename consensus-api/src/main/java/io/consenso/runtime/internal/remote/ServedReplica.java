@@ -67,6 +67,9 @@ public interface ServedReplica {
     /** Returns the version in effect at the applied position. Unlike {@link #status}, it never reads the disk. */
     Version version();
 
+    /** Raises the version on the leader, and returns the logged one. */
+    CompletableFuture<Version> raiseVersion();
+
     Optional<MigrationStatus> migration();
 
     Health health();

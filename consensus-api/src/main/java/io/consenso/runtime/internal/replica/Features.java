@@ -31,6 +31,8 @@ import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.timer.GroupTimers;
+import io.consenso.runtime.internal.version.InitialVersion;
+import io.consenso.runtime.internal.version.OldestVersion;
 import io.consenso.runtime.internal.version.VersionAgreement;
 import io.consenso.runtime.internal.version.VersionProposals;
 import io.consenso.spi.SnapshotStore;
@@ -54,6 +56,8 @@ final class Features {
     final Repairs<?> repairs;
     final MembershipChanges members;
     final FailureTolerance tolerance;
+    final InitialVersion initialVersion;
+    final VersionProposals versionProposals;
     private final ReplicaLoop<?> loop;
     private final IntactSnapshots store;
     private final StateCheck check;
@@ -76,9 +80,20 @@ final class Features {
         try {
             migrations = new Migrations(context, loop.apply(), outcomes, effects.ofCommands());
             snapshots = new Snapshots(loop, store, digests, check);
+            initialVersion = new InitialVersion(loop, migrations::inEffect, migrations::loggable);
+            var oldest = new OldestVersion(
+                    loop, migrations::inEffect, () -> store.latest().map(SnapshotStore.Stored::meta));
             // Each part sees what the earlier ones have made of an entry or a version.
             loop.apply()
-                    .register(List.of(outcomes, effects, effects.consumers(), migrations, check, snapshots.capture()));
+                    .register(List.of(
+                            oldest,
+                            initialVersion,
+                            outcomes,
+                            effects,
+                            effects.consumers(),
+                            migrations,
+                            check,
+                            snapshots.capture()));
             snapshots.restoreAtStart(newest);
 
             bootstrap = new Bootstrap(loop);
@@ -86,9 +101,11 @@ final class Features {
             boolean isFounding = loop.log().tail().lastIndex() == 0;
             var versions = new VersionAgreement(context.self(), context.version(), migrations::loggable, isFounding);
             members = new MembershipChanges(loop, bootstrap, versions, repairs::takeOver);
+            versionProposals =
+                    new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
             Pacing pacing = new Pacing(loop, members::isRequested);
             tolerance = new FailureTolerance(loop, pacing, space, digests::isSound);
-            loop.register(tasks(versions, pacing));
+            loop.register(tasks(oldest, pacing));
             check.repeatDisputed();
         } catch (Throwable t) {
             // The restored sessions use the memory budget, and a state in files is open.
@@ -97,15 +114,17 @@ final class Features {
         }
     }
 
-    private List<LoopTask> tasks(VersionAgreement versions, Pacing pacing) {
+    private List<LoopTask> tasks(OldestVersion oldest, Pacing pacing) {
         return List.of(
                 bootstrap,
                 new RemovalNotices(loop),
                 snapshots.demand(),
                 snapshots.exchange(),
+                oldest,
                 // These propose entries, which need the time. A migration and a seal must know of all other entries.
                 clocks,
-                new VersionProposals(loop, versions, members::isRequested, guard::mayRaiseVersion),
+                initialVersion,
+                versionProposals,
                 checks,
                 effects.timers(),
                 new ConsumerProposals(loop, effects.consumers(), space),

@@ -105,7 +105,8 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
                 .fetch()
                 .map(fetch -> "fetches a snapshot from " + fetch.from())
                 .or(context.problems()::problem)
-                .or(this::lag);
+                .or(this::lag)
+                .or(parts.features.initialVersion::problem);
     }
 
     private Optional<String> lag() {

@@ -146,6 +146,11 @@ public final class RunningReplica implements ServedReplica {
     }
 
     @Override
+    public CompletableFuture<Version> raiseVersion() {
+        return features.versionProposals.raise();
+    }
+
+    @Override
     public Optional<MigrationStatus> migration() {
         return features.migrations.status();
     }

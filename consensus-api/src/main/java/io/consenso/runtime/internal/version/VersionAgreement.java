@@ -5,25 +5,32 @@ package io.consenso.runtime.internal.version;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
+import io.consenso.runtime.internal.health.FailureTolerance;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.SupportedVersion;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
  * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
- * When all members support a higher version than the group has, the leader proposes an entry that raises it. Loop lane
- * only.
+ * When all members support a higher version than the group has, the leader proposes an entry that raises it, unless a
+ * member waits for the operator. Loop lane only.
  *
  * <p>The first leader of a group also counts the reports from the founding, once. So the version precedes the first
  * command, even if a founder is slow or has failed since.
  */
 public final class VersionAgreement {
+    /** The flag of a sender that lets the version rise only at the request of the operator. */
+    static final int MANUAL = 8;
+
     private final PeerId self;
     private final Version own;
     private final UnaryOperator<Version> loggable;
@@ -37,8 +44,8 @@ public final class VersionAgreement {
 
     private boolean isRefused;
 
-    /** The peers whose build has replayed their log, without a suspected divergence. */
-    private final Set<PeerId> fit = new HashSet<>();
+    /** The flags in the last frame of each peer's engine, if the build with the reported version has sent one. */
+    private final Map<PeerId, Integer> flags = new HashMap<>();
 
     private boolean awaitsReplay;
 
@@ -59,7 +66,7 @@ public final class VersionAgreement {
     /** Records the version that a peer has reported. */
     void heard(PeerId peer, Version version) {
         if (!version.equals(supported.put(peer, version))) {
-            fit.remove(peer);
+            flags.remove(peer);
         }
         if (isFounding) {
             ofFounders.put(peer, version);
@@ -72,13 +79,24 @@ public final class VersionAgreement {
         ofFounders.clear();
     }
 
-    /** Records whether a peer can take part. Call it after {@link #heard}. */
-    void heardFit(PeerId peer, boolean isFit) {
-        if (isFit) {
-            fit.add(peer);
-        } else {
-            fit.remove(peer);
-        }
+    /** Records the flags in a frame of the engine. Call it after {@link #heard}. */
+    void heardFlags(PeerId peer, int reported) {
+        flags.put(peer, reported);
+    }
+
+    void forgetFlags() {
+        flags.clear();
+    }
+
+    /** Returns whether the build of the peer has replayed its log, without a suspected divergence. */
+    private boolean isFit(PeerId peer) {
+        return (flags.getOrDefault(peer, FailureTolerance.UNFIT) & FailureTolerance.UNFIT) == 0;
+    }
+
+    /** Returns whether the peer may take {@link #MANUAL} for a lack of space, and cannot raise the version anyway. */
+    boolean misreadsFlags(PeerId peer, Version group) {
+        Version version = supported.get(peer);
+        return version != null && !Format.MEMBER_CALLS.isPartOf(version) && group.includes(version);
     }
 
     /** Returns whether the last call of {@link #next} has held a version back for a member that cannot take part yet. */
@@ -89,7 +107,7 @@ public final class VersionAgreement {
     /** Forgets all reports. The peers that run report again with their next messages. */
     public void forgetReports() {
         supported.clear();
-        fit.clear();
+        flags.clear();
     }
 
     /** Returns the peers without a report. */
@@ -103,7 +121,7 @@ public final class VersionAgreement {
     /** Forgets what a peer has reported, because it may return with another build. */
     void disconnected(PeerId peer) {
         supported.remove(peer);
-        fit.remove(peer);
+        flags.remove(peer);
     }
 
     /** Forgets everything. What a replica has heard before it leads can be old. */
@@ -131,35 +149,81 @@ public final class VersionAgreement {
      * not reported its version.
      *
      * @param group the version of the group at the applied position
+     * @param isEmpty whether the group has had no command
+     * @param isManual whether this replica waits for the operator
+     * @param approved the limit if any member waits for the operator
      */
-    Optional<Version> next(Version group, Membership membership) {
+    Optional<Version> next(Version group, Membership membership, boolean isEmpty, boolean isManual, Version approved) {
         awaitsReplay = false;
         Version reached = isRefused ? group : group.union(proposed);
-        if (reached.includes(own)) {
+        boolean staysAsItIs = isManual && !isFounding && !isEmpty && reached.includes(approved);
+        if (reached.includes(own) || staysAsItIs) {
             return Optional.empty();
         }
-        Version common = own;
-        joining.values()
-                .removeIf(index ->
-                        index < membership.index() && membership.change().isEmpty());
-        Set<PeerId> members = new HashSet<>(membership.members().keySet());
-        members.addAll(joining.keySet());
-        for (PeerId peer : members) {
-            Version reported = ofFounders.getOrDefault(peer, supported.getOrDefault(peer, Version.FIRST));
-            common = common.common(peer.equals(self) ? own : reported);
-        }
+        Version common = common(membership);
+        // A new group has no former build to go back to.
+        boolean isNew = group.equals(Version.FIRST) && (isFounding || isEmpty);
         endFounding();
+        List<PeerId> others = membership.members().keySet().stream()
+                .filter(peer -> !peer.equals(self))
+                .toList();
+        if (!isNew && (isManual || others.stream().anyMatch(peer -> (flags.getOrDefault(peer, 0) & MANUAL) != 0))) {
+            common = common.common(group.union(approved));
+        }
         common = loggable.apply(common);
         // A member whose new build differs from the seals must still be able to go back.
-        awaitsReplay = Format.SEALS.isPartOf(group)
+        awaitsReplay = !isNew
                 && !reached.includes(common)
-                && membership.members().keySet().stream().anyMatch(peer -> !peer.equals(self) && !fit.contains(peer));
+                && !others.stream()
+                        .allMatch(peer -> Format.SEALS.isPartOf(group) ? isFit(peer) : flags.containsKey(peer));
         if (reached.includes(common) || awaitsReplay) {
             return Optional.empty();
         }
         proposed = proposed.union(common);
         isRefused = false;
         return Optional.of(group.union(common));
+    }
+
+    /** Returns the highest version that all members are known to support. */
+    Version common(Membership membership) {
+        return builds(membership).values().stream().reduce(own, Version::common);
+    }
+
+    /** Returns what each present or possible member supports. A silent one has {@link Version#FIRST}. */
+    private Map<PeerId, Version> builds(Membership membership) {
+        joining.values()
+                .removeIf(index ->
+                        index < membership.index() && membership.change().isEmpty());
+        Set<PeerId> members = new HashSet<>(membership.members().keySet());
+        members.addAll(joining.keySet());
+        Map<PeerId, Version> builds = new TreeMap<>();
+        for (PeerId peer : members) {
+            Version reported = ofFounders.getOrDefault(peer, supported.getOrDefault(peer, Version.FIRST));
+            builds.put(peer, peer.equals(self) ? own : reported);
+        }
+        return builds;
+    }
+
+    /** Returns what keeps the group from the version of its newest build, with one sentence for each member. */
+    List<String> obstacles(Version group, Membership membership) {
+        Map<PeerId, Version> builds = builds(membership);
+        // A witness supports any version of the application.
+        Version newest = builds.values().stream()
+                .filter(build -> build.application() < Integer.MAX_VALUE)
+                .reduce(own, Version::union);
+        // A lower version of the library matters only if nothing else would rise.
+        Version needed = newest.application() > group.application() ? new Version(1, newest.application()) : newest;
+        List<String> obstacles = new ArrayList<>();
+        builds.forEach((peer, build) -> {
+            if (!peer.equals(self) && !flags.containsKey(peer)) {
+                obstacles.add(peer + " does not answer");
+            } else if (!loggable.apply(build.common(newest)).includes(needed)) {
+                obstacles.add(peer + " only supports " + SupportedVersion.describe(build.common(newest)));
+            } else if (!peer.equals(self) && !isFit(peer)) {
+                obstacles.add(peer + " is not ready");
+            }
+        });
+        return obstacles;
     }
 
     /** Returns why these processes cannot become members; empty if they can. */

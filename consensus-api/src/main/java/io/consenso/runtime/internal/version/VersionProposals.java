@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.version;
 
+import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.Version;
@@ -10,24 +11,34 @@ import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.health.FailureTolerance;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
  * Lets a leader log a higher version that all members support, and the identity of the group. Every replica copies both
  * into its hard state once it has applied them.
  */
-public final class VersionProposals extends LoopTask {
+public final class VersionProposals extends LoopTask implements EnvelopeFields {
+    /** A new history needs this version for its first entry, which cannot wait for the operator. */
+    private static final Version WITH_IDENTITY = new Version(3, 1);
+
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
+
     private final ApplyLane apply;
     private final StoredState stored;
     private final VersionAgreement versions;
     private final IdentityProposal identity;
+    private final InitialVersion initial;
+    private final RaiseRequests requests;
     private final BooleanSupplier isChangingMembers;
     private final BooleanSupplier mayRaise;
 
@@ -45,10 +56,13 @@ public final class VersionProposals extends LoopTask {
     public VersionProposals(
             ReplicaLoop<?> loop,
             VersionAgreement versions,
+            InitialVersion initial,
             BooleanSupplier isChangingMembers,
             BooleanSupplier mayRaise) {
         super(loop);
         this.versions = versions;
+        this.initial = initial;
+        requests = new RaiseRequests(loop, versions);
         this.isChangingMembers = isChangingMembers;
         this.mayRaise = mayRaise;
         apply = loop.apply();
@@ -57,35 +71,73 @@ public final class VersionProposals extends LoopTask {
         newHistory = loop.holds().create("the beginning of a new history", Holds.Scope.COMMANDS);
     }
 
+    /** Raises the version for the operator, if this replica leads. Returns the logged version. Any thread. */
+    public CompletableFuture<Version> raise() {
+        CompletableFuture<Version> call = new CompletableFuture<>();
+        loop.context().callbacks().failAfter(CALL_TIMEOUT, call);
+        submit(() -> requests.add(call));
+        if (loop.lane().isStopped()) {
+            loop.context().callbacks().fail(call, ReplicaContext.closedFault());
+        }
+        return call;
+    }
+
+    private boolean waitsForOperator() {
+        return !loop.context().options().autoRaiseVersion()
+                && !apply.version().includes(loop.context().version());
+    }
+
+    @Override
+    public int flagsFor(PeerId to) {
+        return waitsForOperator() && !versions.misreadsFlags(to, apply.version()) ? VersionAgreement.MANUAL : 0;
+    }
+
     @Override
     protected State state() {
-        if (loop.isLeader() && versions.awaitsReplay()) {
+        if (!requests.isEmpty() || (loop.isLeader() && versions.awaitsReplay())) {
             return State.BUSY;
         }
         boolean isStored = stored.version().includes(apply.version())
                 && stored.groupId() == loop.context().identity().groupId();
-        return isStored && (!loop.isLeader() || isUpToDate) ? State.IDLE : State.WATCHING;
+        // An idle task sets no flags.
+        return isStored && !waitsForOperator() && (!loop.isLeader() || isUpToDate) ? State.IDLE : State.WATCHING;
     }
 
     @Override
     protected long wakeAt(long nowNanos) {
-        return pollWhile(newHistory.isTaken(), nowNanos);
+        return pollWhile(newHistory.isTaken() || !requests.isEmpty(), nowNanos);
     }
 
     @Override
     protected void beforeProposals(long nowNanos) {
         boolean knowsVersion = apply.hasAppliedInheritedLog();
         boolean isUrgent = loop.isLeader() && identity.isUrgent(apply.identity());
-        isUpToDate = loop.mayPropose() && knowsVersion && (isUrgent || !isChangingMembers.getAsBoolean());
+        isUpToDate = loop.mayPropose()
+                && knowsVersion
+                && (isUrgent || initial.isWaiting() || !isChangingMembers.getAsBoolean());
         newHistory.set(isUrgent && !isUpToDate);
+        if (!requests.isEmpty()) {
+            requests.advance(ownObstacle(), nowNanos);
+        }
         if (isUpToDate) {
-            proposeIfDue();
+            proposeIfDue(isUrgent ? requests.approved().union(WITH_IDENTITY) : requests.approved());
         }
     }
 
-    private void proposeIfDue() {
+    private Optional<String> ownObstacle() {
+        if (isChangingMembers.getAsBoolean()) {
+            return Optional.of("the members are changing");
+        }
+        return isUpToDate && mayRaise.getAsBoolean()
+                ? Optional.empty()
+                : Optional.of(
+                        "the leader " + loop.context().self() + " is not ready, or knows of replicas that differ");
+    }
+
+    private void proposeIfDue(Version approved) {
         Optional<Version> raised = mayRaise.getAsBoolean()
-                ? versions.next(apply.version(), loop.progress().membership())
+                ? versions.next(
+                        apply.version(), loop.progress().membership(), initial.isEmpty(), waitsForOperator(), approved)
                 : Optional.empty();
         Version version = raised.orElse(apply.version());
         Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
@@ -116,7 +168,7 @@ public final class VersionProposals extends LoopTask {
         if (!isOtherStorage) {
             versions.heard(from, envelope.version());
             if (envelope.kind() == Envelope.Kind.ENGINE) {
-                versions.heardFit(from, (envelope.disks().space() & FailureTolerance.UNFIT) == 0);
+                versions.heardFlags(from, envelope.disks().space());
             }
             activate();
         }
@@ -125,6 +177,11 @@ public final class VersionProposals extends LoopTask {
     @Override
     protected void onDisconnect(PeerId peer, long nowNanos) {
         versions.disconnected(peer);
+    }
+
+    @Override
+    protected void onStop(ConsensusException.Halted reason) {
+        requests.abandon();
     }
 
     @Override

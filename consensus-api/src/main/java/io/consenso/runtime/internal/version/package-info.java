@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Raises the version of a group when all members support a higher one, and logs its identity. */
+/** Decides when the version of a group rises, refuses versions that are too old, and logs the identity of the group. */
 @NullMarked
 package io.consenso.runtime.internal.version;
 

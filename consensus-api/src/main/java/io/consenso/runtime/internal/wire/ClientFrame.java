@@ -33,7 +33,8 @@ public record ClientFrame(ClientRequest request, Bytes query) {
         return request.hasChange()
                 || request.hasTransferTo()
                 || request.hasReplaceStorage()
-                || request.hasRemoveConsumer();
+                || request.hasRemoveConsumer()
+                || request.hasRaiseVersion();
     }
 
     /** Parses a frame that has at most {@code bytesMax} bytes besides those of a query. */

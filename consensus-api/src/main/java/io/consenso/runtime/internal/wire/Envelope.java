@@ -57,7 +57,7 @@ public record Envelope(
      *
      * @param ownCount its durable {@linkplain WriteCounts write count}
      * @param seenCount the highest write count that it has seen of the receiver's storage
-     * @param space the flags of {@link DiskSpace} and of {@code FailureTolerance}
+     * @param space the flags of {@link DiskSpace}, {@code FailureTolerance} and {@code VersionAgreement}
      */
     public record Disks(long ownCount, long seenCount, byte space) {
         static final Disks UNKNOWN = new Disks(0, 0, (byte) 0);

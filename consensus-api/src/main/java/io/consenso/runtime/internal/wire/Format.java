@@ -58,9 +58,7 @@ public enum Format {
     /** Members whose difference was accepted continue with one state. */
     CONVERGENCE(5, options -> true),
     /** Members tell each other which outcomes they have computed, so that a reply can wait for a majority. */
-    CONFIRMED_OUTCOMES(5, options -> true),
-    /** The version of the application can wait for the operator. */
-    MANUAL_VERSION(5, options -> true);
+    CONFIRMED_OUTCOMES(5, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;

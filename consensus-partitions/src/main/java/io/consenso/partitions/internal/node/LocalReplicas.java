@@ -116,6 +116,7 @@ final class LocalReplicas {
         return ReplicaOptions.builder()
                 .servesClients(settings.replicas().servesClients())
                 .libraryVersion(settings.replicas().libraryVersion())
+                .autoRaiseVersion(settings.replicas().autoRaiseVersion())
                 .sleepAfter(settings.replicas().sleepAfter())
                 .groupsAtFullSpeed(ALL_GROUPS)
                 .build();

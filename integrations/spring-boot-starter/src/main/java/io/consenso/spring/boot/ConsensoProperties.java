@@ -158,6 +158,8 @@ record ConsensoProperties(
      * @param compressSnapshots Whether snapshots are compressed. The same on all members.
      * @param preferredLeaders Ids of the members that should lead, the best one first.
      * @param version Newest version of commands and state that the state machines of the application understand.
+     * @param oldestVersion Oldest version that the state machines of the application still support. Older data is refused.
+     * @param autoRaiseVersion Whether the version of a group rises as soon as all members support it. If false, it waits for consenso raise-version.
      * @param libraryVersion Newest version of Consenso's formats that this member accepts. By default, the newest of this build.
      * @param replyAfterSeal Whether a reply waits until the log also has its outcome, which takes a second round. The same on all members.
      * @param feedRetention How long a state machine in RocksDB keeps events. By default, for any time.
@@ -174,6 +176,8 @@ record ConsensoProperties(
             @DefaultValue("false") boolean compressSnapshots,
             @DefaultValue @Delimiter(Delimiter.NONE) List<String> preferredLeaders,
             @DefaultValue("1") int version,
+            @DefaultValue("1") int oldestVersion,
+            @DefaultValue("true") boolean autoRaiseVersion,
             @Nullable Integer libraryVersion,
             @DefaultValue("false") boolean replyAfterSeal,
             @Nullable Duration feedRetention,

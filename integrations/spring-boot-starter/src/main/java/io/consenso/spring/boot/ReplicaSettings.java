@@ -56,6 +56,8 @@ record ReplicaSettings(
                 .snapshotEvery(
                         replica.snapshotEntries(), replica.snapshotBytes().toBytes(), replica.snapshotInterval())
                 .version(replica.version())
+                .oldestVersion(replica.oldestVersion())
+                .autoRaiseVersion(replica.autoRaiseVersion())
                 .consumerBacklogBytesMax(replica.consumerBacklogBytesMax().toBytes())
                 .compressSnapshots(replica.compressSnapshots());
         if (replica.replyAfterSeal()) {
@@ -72,7 +74,8 @@ record ReplicaSettings(
     Replica.Builder customized(String group, Replica.Builder replica, ReplicaOptions options) {
         ReplicaOptions.Builder changed = options.toBuilder();
         if (!beans.isOfApplication(group)) {
-            changed.version(ReplicaOptions.defaults().version());
+            changed.version(ReplicaOptions.defaults().version())
+                    .oldestVersion(ReplicaOptions.defaults().oldestVersion());
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(group, replica, changed));
         return replica.options(changed.build());

@@ -1,0 +1,107 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.version;
+
+import io.consenso.ConsensusException;
+import io.consenso.SnapshotMeta;
+import io.consenso.Version;
+import io.consenso.runtime.internal.core.apply.StatePart;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Entry;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Refuses data from before the option {@code oldestVersion}, before the state machine sees it. {@link Version#FIRST} alone
+ * does not show old data, because a new group has it too.
+ *
+ * <p>A replica that has started from a snapshot cannot tell whether its build could replay the log before it. So it drops
+ * the first entry, and a member with an empty disk then gets a snapshot.
+ */
+public final class OldestVersion extends LoopTask implements StatePart {
+    private final int oldest;
+    private final Supplier<Version> inEffect;
+    private final Supplier<Optional<SnapshotMeta>> newestSnapshot;
+    private volatile boolean isRestored;
+
+    public OldestVersion(
+            ReplicaLoop<?> loop, Supplier<Version> inEffect, Supplier<Optional<SnapshotMeta>> newestSnapshot) {
+        super(loop);
+        this.inEffect = inEffect;
+        this.newestSnapshot = newestSnapshot;
+        oldest = loop.setup().kind().hasState() ? loop.context().options().oldestVersion() : 1;
+    }
+
+    @Override
+    public void restore(SnapshotHeader header, Version group, long index) {
+        int version = header.hasMigration() ? header.getMigration().getVersion() - 1 : group.application();
+        require(version, "the snapshot or backup at entry " + index);
+        isRestored = true;
+    }
+
+    @Override
+    protected void onStart() {
+        requireLogged(loop.log().stored().version().union(loop.apply().version()), "the stored data");
+    }
+
+    @Override
+    public boolean seesCommands() {
+        return oldest > 1;
+    }
+
+    @Override
+    public void beforeEntry(Entry entry, EntryCodec.Batch batch) {
+        if (isRestored || inEffect.get().application() >= oldest) {
+            return;
+        }
+        String what = "entry " + entry.index() + " of the log";
+        batch.version().ifPresent(logged -> requireLogged(logged, what));
+        if (batch.blocks().stream().anyMatch(block -> block.open().isEmpty())) {
+            require(inEffect.get().application(), what);
+        }
+    }
+
+    private void requireLogged(Version logged, String what) {
+        if (!logged.equals(Version.FIRST)) {
+            require(logged.application(), what);
+        }
+    }
+
+    private void require(int version, String what) {
+        if (version < oldest) {
+            throw new IllegalArgumentException(what + " has version " + version + " of the application, but the"
+                    + " oldestVersion of this build is " + oldest
+                    + "; keep the data, and start a build that supports both"
+                    + " versions. When the group has version " + oldest + ", run consenso snapshot "
+                    + loop.context().self() + ", and then start this build again");
+        }
+    }
+
+    /** Does nothing. Both supertypes declare this method. */
+    @Override
+    public void onStop(ConsensusException.Halted reason) {}
+
+    @Override
+    protected State state() {
+        return mayKeepOldLog() ? State.WATCHING : State.IDLE;
+    }
+
+    private boolean mayKeepOldLog() {
+        return oldest > 1 && isRestored && loop.log().tail().floor().index() == 0;
+    }
+
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        if (mayKeepOldLog()) {
+            // A fetched snapshot may not be restored and installed yet.
+            long reached = Math.min(loop.current().handedToApply(), loop.apply().appliedIndex());
+            newestSnapshot
+                    .get()
+                    .filter(meta -> meta.index() <= reached)
+                    .ifPresent(meta -> loop.engine().snapshotTaken(meta, 1));
+        }
+    }
+}
