@@ -28,6 +28,7 @@ import picocli.CommandLine.Command;
             GroupCommand.Remove.class,
             GroupCommand.ReplaceDisk.class,
             GroupCommand.Transfer.class,
+            RaiseVersionCommand.class,
             GroupCommand.RemoveConsumer.class,
             GroupCommand.Snapshot.class,
             GroupCommand.TakeBackup.class,

@@ -4,6 +4,7 @@ package io.consenso.cli;
 
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
+import io.consenso.Version;
 import io.consenso.client.Admin;
 import io.consenso.client.MemberDetails;
 import io.consenso.client.MemberStatus;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -50,7 +52,9 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
             @Nullable String advice,
             @Nullable Integer toleratedFailures,
             @Nullable String migration,
-            List<ConsumerRow> consumers) {
+            List<ConsumerRow> consumers,
+            @Nullable Version build,
+            @Nullable Version version) {
         static Row of(MemberDetails details) {
             MemberStatus status = details.status();
             return new Row(
@@ -70,12 +74,27 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                     details.consumers().stream()
                             .map(each ->
                                     new ConsumerRow(each.name(), each.position().toString(), each.lag()))
-                            .toList());
+                            .toList(),
+                    details.buildVersion().orElse(null),
+                    details.version().orElse(null));
         }
 
         static Row silent(PeerId id) {
             return new Row(
-                    id.value(), "unknown", null, null, null, null, SILENT, List.of(), null, null, null, List.of());
+                    id.value(),
+                    "unknown",
+                    null,
+                    null,
+                    null,
+                    null,
+                    SILENT,
+                    List.of(),
+                    null,
+                    null,
+                    null,
+                    List.of(),
+                    null,
+                    null);
         }
 
         boolean leads() {
@@ -169,12 +188,33 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         List<String> lines = new ArrayList<>(PrintingCommand.table(
                 Stream.concat(Stream.of(head), members.stream().map(row -> row.cells(!isShared)))
                         .toList()));
+        lines.addAll(versionLines(members));
         lines.addAll(differences());
         toleratedFailures().ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
         migration().ifPresent(lines::add);
         consumers().forEach(consumer -> lines.add(consumer.line()));
         advisers.forEach((text, ids) -> lines.add(adviceLine(text, ids)));
         return lines;
+    }
+
+    /** Returns one line for all members with the same build and version. */
+    static List<String> versionLines(List<Row> rows) {
+        Map<String, Set<String>> ids = new TreeMap<>();
+        for (Row row : rows) {
+            Version build = row.build();
+            Version version = row.version();
+            if (build != null) {
+                String text = text(build) + (version == null ? "" : "; version in effect: " + text(version));
+                ids.computeIfAbsent(text, first -> new TreeSet<>()).add(row.id());
+            }
+        }
+        return ids.entrySet().stream()
+                .map(each -> "Build of " + String.join(", ", each.getValue()) + ": " + each.getKey())
+                .toList();
+    }
+
+    static String text(Version version) {
+        return version.application() + " (library " + version.library() + ")";
     }
 
     List<String> differences() {

@@ -197,6 +197,9 @@ record PartitionsStatus(
                         .toList()));
         lines.add(summary());
         lines.add(directoryLine());
+        lines.addAll(GroupStatus.versionLines(partitions.stream()
+                .flatMap(partition -> partition.members().stream())
+                .toList()));
         Stream.of(directory.differences(), problems(directory), directoryAdvice())
                 .flatMap(List::stream)
                 .forEach(sentence -> lines.add("Directory: " + sentence));

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class GroupStatusTest {
     private static GroupStatus.Row row(String id, String role, String health, @Nullable Integer tolerated) {
-        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated, null, List.of());
+        return new GroupStatus.Row(
+                id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated, null, List.of(), null, null);
     }
 
     @Test
@@ -52,9 +53,23 @@ class GroupStatusTest {
                 "kv",
                 List.of(
                         new GroupStatus.Row(
-                                "a", "follower", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, "other", List.of()),
+                                "a",
+                                "follower",
+                                1L,
+                                2L,
+                                2L,
+                                0L,
+                                "ready",
+                                List.of(),
+                                null,
+                                null,
+                                "other",
+                                List.of(),
+                                null,
+                                null),
                         new GroupStatus.Row(
-                                "b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, stopped, List.of())));
+                                "b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, stopped, List.of(), null,
+                                null)));
 
         assertThat(status.lines()).hasSize(4).endsWith("b reports the " + stopped);
     }

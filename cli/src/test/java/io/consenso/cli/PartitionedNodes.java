@@ -49,6 +49,7 @@ final class PartitionedNodes implements AutoCloseable {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     int copies = 3;
+    final ReplicaOptions.Builder options = ReplicaOptions.builder();
     int exitCode;
 
     private final Path directory;
@@ -124,10 +125,8 @@ final class PartitionedNodes implements AutoCloseable {
                         .zone("zone-" + id)
                         .engine(Raft.engine())
                         .stateMachine(partition -> new Lines())
-                        .options(ReplicaOptions.builder()
-                                .servesClients(true)
-                                .requestTimeout(LONG)
-                                .build())
+                        .options(
+                                options.servesClients(true).requestTimeout(LONG).build())
                         .autopilot(AutopilotOptions.defaults().withInterval(Duration.ofMillis(100)))
                         .drainTimeout(Duration.ZERO)
                         .start(node, () -> wanted);
