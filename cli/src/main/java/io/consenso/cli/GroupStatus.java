@@ -37,6 +37,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
     static final String READY = "ready";
     static final String SILENT = "no answer";
 
+    private static final String NO_MEMBER = "not a member of the group";
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
     /** The numbers are null if the member does not answer. The divergences are those that it knows of any replica. */
@@ -55,6 +56,37 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
             List<ConsumerRow> consumers,
             @Nullable Version build,
             @Nullable Version version) {
+        /** Creates the row of a member that reports no versions. */
+        Row(
+                String id,
+                String role,
+                @Nullable Long epoch,
+                @Nullable Long committed,
+                @Nullable Long applied,
+                @Nullable Long snapshot,
+                String health,
+                List<Divergences.Report> divergences,
+                @Nullable String advice,
+                @Nullable Integer toleratedFailures,
+                @Nullable String migration,
+                List<ConsumerRow> consumers) {
+            this(
+                    id,
+                    role,
+                    epoch,
+                    committed,
+                    applied,
+                    snapshot,
+                    health,
+                    divergences,
+                    advice,
+                    toleratedFailures,
+                    migration,
+                    consumers,
+                    null,
+                    null);
+        }
+
         static Row of(MemberDetails details) {
             MemberStatus status = details.status();
             return new Row(
@@ -81,20 +113,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
 
         static Row silent(PeerId id) {
             return new Row(
-                    id.value(),
-                    "unknown",
-                    null,
-                    null,
-                    null,
-                    null,
-                    SILENT,
-                    List.of(),
-                    null,
-                    null,
-                    null,
-                    List.of(),
-                    null,
-                    null);
+                    id.value(), "unknown", null, null, null, null, SILENT, List.of(), null, null, null, List.of());
         }
 
         boolean leads() {
@@ -197,16 +216,21 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         return lines;
     }
 
-    /** Returns one line for all members with the same build and version. */
+    /** Returns one line for all members with the same build and version; none if there has been no upgrade to show. */
     static List<String> versionLines(List<Row> rows) {
         Map<String, Set<String>> ids = new TreeMap<>();
+        boolean isUpgraded = false;
         for (Row row : rows) {
             Version build = row.build();
             Version version = row.version();
-            if (build != null) {
+            if (build != null && !row.problem().equals(NO_MEMBER)) {
+                isUpgraded |= build.application() > 1 || (version != null && !version.equals(build));
                 String text = text(build) + (version == null ? "" : "; version in effect: " + text(version));
                 ids.computeIfAbsent(text, first -> new TreeSet<>()).add(row.id());
             }
+        }
+        if (!isUpgraded) {
+            return List.of();
         }
         return ids.entrySet().stream()
                 .map(each -> "Build of " + String.join(", ", each.getValue()) + ": " + each.getKey())

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupStatusTest {
     private static GroupStatus.Row row(String id, String role, String health, @Nullable Integer tolerated) {
-        return new GroupStatus.Row(
-                id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated, null, List.of(), null, null);
+        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated, null, List.of());
     }
 
     @Test
@@ -53,23 +52,9 @@ class GroupStatusTest {
                 "kv",
                 List.of(
                         new GroupStatus.Row(
-                                "a",
-                                "follower",
-                                1L,
-                                2L,
-                                2L,
-                                0L,
-                                "ready",
-                                List.of(),
-                                null,
-                                null,
-                                "other",
-                                List.of(),
-                                null,
-                                null),
+                                "a", "follower", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, "other", List.of()),
                         new GroupStatus.Row(
-                                "b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, stopped, List.of(), null,
-                                null)));
+                                "b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, stopped, List.of())));
 
         assertThat(status.lines()).hasSize(4).endsWith("b reports the " + stopped);
     }

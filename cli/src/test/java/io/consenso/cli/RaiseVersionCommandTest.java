@@ -72,7 +72,8 @@ class RaiseVersionCommandTest {
             assertThat(nodes.run(0, "status @a")).contains("in effect: 1 (library 4)");
             assertThat(nodes.run(0, "status @a --group orders.directory")).contains("in effect: 1 (library 4)");
             assertThat(nodes.run(0, "raise-version @a")).startsWith("Partitions 0-3: the version is raised to 2");
-            assertThat(nodes.run(0, "status @a --group orders.directory")).contains("in effect: 1 (library " + library);
+            assertThat(nodes.run(0, "status @a --group orders.directory --json"))
+                    .contains("\"version\":{\"library\":" + library);
         }
     }
 
