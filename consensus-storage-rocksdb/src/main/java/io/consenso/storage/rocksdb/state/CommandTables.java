@@ -5,7 +5,10 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
+import io.consenso.ForeignText;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.batch.LaterWrites;
+import io.consenso.storage.rocksdb.internal.state.batch.RepeatedRows;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
@@ -15,10 +18,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The tables during one command or callback. */
 final class CommandTables implements Tables, Indexes.Rows {
@@ -27,11 +33,19 @@ final class CommandTables implements Tables, Indexes.Rows {
     private static final int SMALL_RANGE_ROWS_MAX = 1_000;
     private static final long SMALL_RANGE_BYTES_MAX = 1 << 20;
 
+    private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
+
+    /** Static, so that the partitions of a node do not repeat the warning. */
+    private static final Set<String> WARNED_INDEXES = ConcurrentHashMap.newKeySet();
+
     private final StateDatabase database;
     private final IndexedBatch batch;
     private final Indexes indexes;
     private final int version;
     private final @Nullable Effects digest;
+
+    /** Null until a scan needs it. */
+    private @Nullable LaterWrites laterWrites;
 
     /** Null after the command. Another thread never finds itself here, so the field needs no synchronization. */
     private @Nullable Thread owner = Thread.currentThread();
@@ -47,7 +61,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
         requireOwner();
-        return table.decodeValue(batch.get(database.familyOf(table.name()), table.encodeKey(key)));
+        return indexes.decode(table, key, batch.get(database.familyOf(table.name()), table.encodeKey(key)));
     }
 
     @Override
@@ -65,7 +79,26 @@ final class CommandTables implements Tables, Indexes.Rows {
     public <K, V> Stream<Map.Entry<K, V>> scan(Range<K, V> range) {
         requireOwner();
         database.requireNamed(range.table().name());
-        return indexes.scan(this, range);
+        String table = range.table().name();
+        if (range.skipsLaterWrites()) {
+            if (laterWrites == null) {
+                laterWrites = new LaterWrites();
+            }
+            return indexes.scan(this, range, laterWrites.unwrittenFromNow(table));
+        } else if (range.index() == null) {
+            return indexes.scan(this, range);
+        }
+        var repeats = new RepeatedRows(batch.unsaved(table));
+        return indexes.scan(this, range, key -> {
+            if (repeats.isRepeat(key) && WARNED_INDEXES.add(range.family())) {
+                LOG.warn(
+                        "A scan of the index {} returned a row again, because its command had moved that row ahead."
+                                + " To get each row once, scan range.skipLaterWrites(). That changes the outcome of the"
+                                + " command, so use it only from the next version of the application on",
+                        range.family());
+            }
+            return true;
+        });
     }
 
     @Override
@@ -89,7 +122,7 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
-        write(table, table.encodeKey(key), table.encodeValue(value));
+        write(table, table.encodeKey(key), indexes.encode(table, key, value));
     }
 
     @Override
@@ -108,6 +141,9 @@ final class CommandTables implements Tables, Indexes.Rows {
         }
         requireRoom(bytes);
         store(family, key, value);
+        if (laterWrites != null) {
+            laterWrites.add(family, key);
+        }
         for (int i = 0; i < changes.size(); i++) {
             Indexes.Change change = changes.get(i);
             if (change.isNote()) {
@@ -146,7 +182,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         TableIndex<?, K, V> index = range.index();
         KeyRange keys = range.keys();
         if (index != null) {
-            deleteThrough(index, keys);
+            deleteThrough(indexes.requireReadable(index), keys);
             return;
         }
         List<TableIndex<?, ?, ?>> ofTable = indexes.of(table);
@@ -207,7 +243,6 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     /** The rows of a range of an index lie anywhere in the table, so each needs its own deletion. */
     private void deleteThrough(TableIndex<?, ?, ?> index, KeyRange range) {
-        indexes.requireReadable(index);
         Part part = firstPart(index, range, batch.unsavedBytes());
         if (part.rest() == null) {
             part.rows().forEach(row -> write(index.table(), row.key, null));

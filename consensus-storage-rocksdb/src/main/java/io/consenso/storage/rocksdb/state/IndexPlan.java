@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ final class IndexPlan {
     private final Map<Integer, List<MigrationStep>> declaredSteps;
     private final Map<Integer, List<MigrationStep>> steps = new TreeMap<>();
 
+    /** The former row types of converted tables, each with the version that no longer stores it. */
+    private final Map<Table<?, ?>, Integer> replacedIn = new HashMap<>();
+
     /** Throws {@link IllegalArgumentException} if the declarations contradict each other. */
     IndexPlan(List<TableIndex<?, ?, ?>> declared, Map<Integer, List<MigrationStep>> declaredSteps) {
         this.declared = declared;
@@ -28,6 +32,12 @@ final class IndexPlan {
                         "two indexes have the name " + index + " in version " + firstVersion(index));
             }
         }
+        declaredSteps.values().stream().flatMap(List::stream).forEach(step -> {
+            RowConversion<?, ?, ?> conversion = step.target().conversion();
+            if (conversion != null) {
+                replacedIn.put(conversion.former(), conversion.version());
+            }
+        });
         declaredSteps.forEach((version, ofVersion) -> steps.put(version, complete(version, ofVersion)));
     }
 
@@ -36,12 +46,27 @@ final class IndexPlan {
         return steps;
     }
 
+    /** Throws {@link IllegalArgumentException} if a conversion would make this declaration misread a version's rows. */
+    void requireRowType(Table<?, ?> table, int version) {
+        int first = table.firstVersion();
+        if (first > 1 && !replacedIn.containsKey(table.storedIn(first - 1))) {
+            throw new IllegalArgumentException("the table " + table
+                    + " was not passed to the constructor with its conversion for version " + first);
+        } else if (!replacedIn.isEmpty() && replacedIn.containsKey(table) && version >= replacedIn.get(table)) {
+            throw new IllegalArgumentException("version " + version + " no longer stores this row type of " + table
+                    + "; use the table that convertedIn returns");
+        }
+    }
+
     boolean declares(TableIndex<?, ?, ?> index) {
         return declared.contains(index);
     }
 
     List<TableIndex<?, ?, ?>> indexesOf(int version) {
-        return declared.stream().filter(index -> isIn(version, index)).toList();
+        return declared.stream()
+                .filter(index -> isIn(version, index))
+                .<TableIndex<?, ?, ?>>map(index -> index.storedIn(version))
+                .toList();
     }
 
     private int firstVersion(TableIndex<?, ?, ?> index) {
@@ -78,10 +103,15 @@ final class IndexPlan {
             if (index == null ? dropsUndeclared(step) : !declares(index)) {
                 throw new IllegalArgumentException(step + " uses an index that was not passed to the constructor");
             } else if (index == null || !names(ofVersion, index.table().name())) {
-                all.add(step);
+                Table<?, ?> source = step.source();
+                if (source != null) {
+                    requireRowType(source, version - 1);
+                }
+                all.add(index == null ? step : MigrationStep.index(version, index.storedIn(version)));
             }
         }
         for (TableIndex<?, ?, ?> index : indexesOf(version)) {
+            requireRowType(index.table(), version);
             writerOf(all, index.table().name()).ifPresent(writer -> {
                 all.set(all.indexOf(writer), writer.checkedFor(index));
                 all.add(MigrationStep.index(version, index, Objects.requireNonNull(writer.source())));

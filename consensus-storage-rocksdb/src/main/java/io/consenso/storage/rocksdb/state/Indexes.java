@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -168,14 +169,43 @@ final class Indexes {
         }
     }
 
+    /** Returns the bytes that this version stores for a value. */
+    <K, V> byte[] encode(Table<K, V> table, K key, V value) {
+        plan.requireRowType(table, version);
+        return table.encodeValue(version, key, value);
+    }
+
+    /** Decodes a value that this version has stored. */
+    <K, V> Optional<V> decode(Table<K, V> table, K key, byte @Nullable [] value) {
+        plan.requireRowType(table, version);
+        return value == null ? Optional.empty() : Optional.of(table.decodeValue(version, key, value));
+    }
+
     /** Returns the rows of a range of a table or of an index. */
     <K, V> Stream<Map.Entry<K, V>> scan(Rows stored, Range<K, V> range) {
+        return scan(stored, range, key -> true);
+    }
+
+    /** Returns those rows of a range whose keys in the table pass a filter. */
+    <K, V> Stream<Map.Entry<K, V>> scan(Rows stored, Range<K, V> range, Predicate<byte[]> filter) {
+        Table<K, V> table = range.table();
         TableIndex<?, K, V> index = range.index();
         if (index == null) {
-            return stored.rows(range.family(), range.keys()).map(range.table()::decode);
+            plan.requireRowType(table, version);
+            return stored.rows(range.family(), range.keys())
+                    .filter(row -> filter.test(row.getKey()))
+                    .map(row -> table.decode(version, row.getKey(), row.getValue()));
         }
-        requireReadable(index);
-        return IndexScan.of(stored, index, range.keys()).map(IndexScan.Found::row);
+        return IndexScan.of(stored, requireReadable(index), range.keys())
+                .filter(found -> filter.test(found.key()))
+                .map(found -> rowOf(table, found));
+    }
+
+    @SuppressWarnings("unchecked") // from its first version on, this table has decoded the row
+    private <K, V> Map.Entry<K, V> rowOf(Table<K, V> table, IndexScan.Found<K, ?> found) {
+        return version >= table.firstVersion()
+                ? (Map.Entry<K, V>) found.row()
+                : table.decode(version, found.key(), found.value());
     }
 
     /** Returns the value of the first row with a key in an index. */
@@ -184,18 +214,21 @@ final class Indexes {
         if (!index.isUnique()) {
             return scan(stored, range).findFirst().map(Map.Entry::getValue);
         }
-        requireReadable(index);
-        return IndexScan.get(stored, index, range.keys().lower)
-                .map(found -> found.row().getValue());
+        return IndexScan.get(stored, requireReadable(index), range.keys().lower)
+                .map(found -> rowOf(index.table(), found).getValue());
     }
 
-    void requireReadable(TableIndex<?, ?, ?> index) {
+    /** Returns a declared index in the form that this version stores. */
+    <K> TableIndex<?, K, ?> requireReadable(TableIndex<?, K, ?> index) {
+        TableIndex<?, K, ?> form = index.storedIn(version);
         if (!plan.declares(index)) {
             throw new IllegalArgumentException("the index " + index + " was not passed to the constructor");
-        } else if (!all.contains(index)) {
+        } else if (!all.contains(form)) {
             throw new ConsensusException.Rejected(
                     "NO_INDEX", "version " + version + " of the group does not have the index " + index);
         }
-        requireComplete(index);
+        requireComplete(form);
+        plan.requireRowType(index.table(), version);
+        return form;
     }
 }

@@ -77,7 +77,8 @@ public final class MigrationStep {
     }
 
     /**
-     * Returns a step that gives each row a new value under the same key.
+     * Returns a step that gives each row a new value under the same key. {@link Table#convertedIn} declares this step
+     * for you, and also lets your code use the new type before the version rises.
      *
      * @param to usually a table with the same name and another codec. Pass only one of the two to the constructor of the
      *     state machine. A table with another name must be empty, or be dropped in the same version
@@ -85,12 +86,13 @@ public final class MigrationStep {
     public static <K, A, B> MigrationStep convert(
             int version, Table<K, A> from, Table<K, B> to, BiFunction<? super K, ? super A, ? extends B> conversion) {
         Objects.requireNonNull(conversion);
-        return new MigrationStep(version, Objects.requireNonNull(from), to, true, (key, value) -> {
-            Map.Entry<K, A> row = from.decode(Map.entry(key, value));
+        return new MigrationStep(version, from.storedIn(version - 1), to.storedIn(version), true, (key, value) -> {
+            Map.Entry<K, A> row = from.decode(version - 1, key, value);
             if (!Arrays.equals(to.encodeKey(row.getKey()), key)) {
                 throw new IllegalArgumentException("the two tables encode the key differently; use fill for new keys");
             }
-            return List.of(new Row(key, to.encodeValue(conversion.apply(row.getKey(), row.getValue()))));
+            return List.of(new Row(
+                    key, to.encodeValue(version, row.getKey(), conversion.apply(row.getKey(), row.getValue()))));
         });
     }
 
@@ -104,12 +106,13 @@ public final class MigrationStep {
     public static <K, V, L, W> MigrationStep fill(
             int version, Table<K, V> from, Table<L, W> to, BiFunction<? super K, ? super V, Map<L, W>> derivation) {
         Objects.requireNonNull(derivation);
-        return new MigrationStep(version, Objects.requireNonNull(from), to, false, (key, value) -> {
-            Map.Entry<K, V> row = from.decode(Map.entry(key, value));
+        return new MigrationStep(version, from.storedIn(version - 1), to.storedIn(version), false, (key, value) -> {
+            Map.Entry<K, V> row = from.decode(version - 1, key, value);
             List<Row> rows = new ArrayList<>();
             derivation
                     .apply(row.getKey(), row.getValue())
-                    .forEach((newKey, newValue) -> rows.add(new Row(to.encodeKey(newKey), to.encodeValue(newValue))));
+                    .forEach((newKey, newValue) ->
+                            rows.add(new Row(to.encodeKey(newKey), to.encodeValue(version, newKey, newValue))));
             rows.sort(null);
             return rows;
         });
@@ -122,7 +125,7 @@ public final class MigrationStep {
      *     constructor of the state machine
      */
     public static MigrationStep drop(int version, Table<?, ?> table) {
-        return new MigrationStep(version, null, table, false, (key, value) -> List.of());
+        return new MigrationStep(version, null, table.storedIn(version - 1), false, (key, value) -> List.of());
     }
 
     /**

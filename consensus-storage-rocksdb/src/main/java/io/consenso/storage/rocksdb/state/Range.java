@@ -30,16 +30,23 @@ public final class Range<K, V> {
     private final @Nullable TableIndex<?, K, V> index;
     private final List<Object> fixed;
     private final KeyRange keys;
+    private final boolean skipsLaterWrites;
 
     Range(Table<K, V> table, @Nullable TableIndex<?, K, V> index, KeyRange keys) {
-        this(table, index, List.of(), keys);
+        this(table, index, List.of(), keys, false);
     }
 
-    private Range(Table<K, V> table, @Nullable TableIndex<?, K, V> index, List<Object> fixed, KeyRange keys) {
+    private Range(
+            Table<K, V> table,
+            @Nullable TableIndex<?, K, V> index,
+            List<Object> fixed,
+            KeyRange keys,
+            boolean skipsLaterWrites) {
         this.table = table;
         this.index = index;
         this.fixed = fixed;
         this.keys = keys;
+        this.skipsLaterWrites = skipsLaterWrites;
     }
 
     /**
@@ -91,14 +98,29 @@ public final class Range<K, V> {
         return with(keys.descending());
     }
 
+    /**
+     * Returns a range whose scan skips the rows that the command writes after its call of {@code scan}. Use it to update or
+     * insert rows during a scan: each row then comes at most once, even if it moves ahead in an index.
+     *
+     * <p>The scan still sees the earlier writes of its command. It does not return a row that the command changes before
+     * the scan has reached it. In a query, this method has no effect.
+     */
+    public Range<K, V> skipLaterWrites() {
+        return new Range<>(table, index, fixed, keys, true);
+    }
+
+    boolean skipsLaterWrites() {
+        return skipsLaterWrites;
+    }
+
     /** Fixes the leading fields of a range of all rows. */
     Range<K, V> where(Object first, Object[] more) {
-        var fixing = new Range<>(table, index, fields().spread(first, more), keys);
+        var fixing = new Range<>(table, index, fields().spread(first, more), keys, skipsLaterWrites);
         return fixing.with(KeyRange.prefix(fixing.encodeFixed().toByteArray()));
     }
 
     Range<K, V> with(KeyRange other) {
-        return new Range<>(table, index, fixed, other);
+        return new Range<>(table, index, fixed, other, skipsLaterWrites);
     }
 
     private KeyCodec<?> fields() {

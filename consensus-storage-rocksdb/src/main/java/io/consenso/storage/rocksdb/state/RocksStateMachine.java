@@ -51,7 +51,8 @@ import org.rocksdb.DBOptions;
  * <p>An error of RocksDB is thrown as {@link IOError}. It halts this replica, even if the subclass catches it.
  *
  * <p>A later build can add tables. If it no longer names a table, the rows stay. To convert, fill or drop tables, it
- * declares {@link #migrationSteps}. So it does to add or remove a {@link TableIndex}.
+ * declares {@link #migrationSteps}. So it does to add or remove a {@link TableIndex}. A new row type needs only {@link
+ * Table#convertedIn}.
  *
  * <p>Each snapshot verifies RocksDB's checksums in the new files, except blob files. If one is damaged, the replica
  * discards that snapshot and fetches the state of another member. In a group of one, it halts instead, and rebuilds the
@@ -272,7 +273,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     private IndexPlan plan() {
         if (plan == null) {
-            plan = new IndexPlan(declaredIndexes, MigrationStep.byVersion(migrationSteps(), declared.keySet()));
+            List<MigrationStep> steps = RowConversion.expand(declared.values(), migrationSteps());
+            plan = new IndexPlan(declaredIndexes, MigrationStep.byVersion(steps, declared.keySet()));
         }
         return plan;
     }

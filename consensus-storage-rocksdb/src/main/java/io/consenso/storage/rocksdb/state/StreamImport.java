@@ -23,7 +23,7 @@ final class StreamImport implements TableLoader {
     @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
         byte[] encodedKey = table.encodeKey(key);
-        byte[] encodedValue = table.encodeValue(value);
+        byte[] encodedValue = indexes.encode(table, key, value);
         if (!Thread.currentThread().equals(owner)) {
             throw new IllegalStateException("the tables can be filled only during readSnapshot, and on its thread");
         }

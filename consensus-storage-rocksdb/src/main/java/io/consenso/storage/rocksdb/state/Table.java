@@ -8,7 +8,6 @@ import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +24,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Table<K, V> {
     private final String name;
-    private final Codec<K> keys;
+    private final DepthSafeCodec<K> keys;
     private final Codec<V> values;
     private final @Nullable KeyCodec<K> fields;
     private final String layout;
+    private final @Nullable RowConversion<K, ?, V> conversion;
 
     private Table(String name, Codec<K> keys, Codec<V> values) {
+        this(name, keys, values, null);
+    }
+
+    private Table(String name, Codec<K> keys, Codec<V> values, @Nullable RowConversion<K, ?, V> conversion) {
+        this.conversion = conversion;
         this.name = name;
         this.keys = new DepthSafeCodec<>(Objects.requireNonNull(keys));
         this.values = new DepthSafeCodec<>(Objects.requireNonNull(values));
@@ -72,6 +77,52 @@ public final class Table<K, V> {
      */
     public static <K, V> Table<K, V> of(String name, Class<K> keys, Codec<V> values) {
         return of(name, KeyCodec.of(keys), values);
+    }
+
+    /**
+     * Returns this table with a new row type, to which a migration converts the stored rows. Pass the result to the
+     * constructor of the state machine, and use it in all versions: in commands, queries, indexes, loaders and steps.
+     *
+     * <pre>{@code
+     * static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(OldJob.class))
+     *         .convertedIn(2, Jackson2Codec.of(Job.class), (id, old) -> old.upgraded(), (id, job) -> OldJob.of(job));
+     * }</pre>
+     *
+     * <p>Until the group has that version, rows keep the former type on disk, and each read and write converts them. If a
+     * value does not survive the conversion to the former type and back, its put changes nothing, and throws {@link
+     * io.consenso.ConsensusException.Rejected} with the code {@code TOO_EARLY}.
+     *
+     * <p>Both functions must depend only on their arguments. For the next change, call this method on the result.
+     *
+     * @param version the first version of the application that stores the new type
+     * @param codec the codec of the new type
+     * @param upgrade computes the new value from the key and the former value
+     * @param downgrade computes the value that the former build would have written
+     * @throws IllegalArgumentException unless the version is above 1, and above that of the previous conversion
+     */
+    public <W> Table<K, W> convertedIn(
+            int version,
+            Codec<W> codec,
+            BiFunction<? super K, ? super V, ? extends W> upgrade,
+            BiFunction<? super K, ? super W, ? extends V> downgrade) {
+        return new Table<>(name, keys.codec(), codec, new RowConversion<K, V, W>(version, this, upgrade, downgrade));
+    }
+
+    @Nullable
+    RowConversion<K, ?, V> conversion() {
+        return conversion;
+    }
+
+    /** Returns the version of the last conversion, or 1. */
+    int firstVersion() {
+        return conversion == null ? 1 : conversion.version();
+    }
+
+    /** Returns the form of this table whose row type a version stores. */
+    Table<K, ?> storedIn(int version) {
+        return conversion == null || version >= conversion.version()
+                ? this
+                : conversion.former().storedIn(version);
     }
 
     /** Returns any column family as a table of bytes. */
@@ -152,12 +203,27 @@ public final class Table<K, V> {
         return values.encode(Objects.requireNonNull(value, "the value is null")).toArray();
     }
 
+    /** Returns the bytes that a version stores for a value. */
+    byte[] encodeValue(int version, K key, V value) {
+        return conversion == null || version >= conversion.version()
+                ? encodeValue(value)
+                : conversion.encode(version, this, key, value);
+    }
+
     K decodeKey(byte[] key) {
         return keys.decode(Bytes.wrap(key));
     }
 
-    Optional<V> decodeValue(byte @Nullable [] value) {
-        return value == null ? Optional.empty() : Optional.of(values.decode(Bytes.wrap(value)));
+    /** Decodes a value that a version has stored. */
+    V decodeValue(int version, K key, byte[] value) {
+        return conversion == null || version >= conversion.version()
+                ? values.decode(Bytes.wrap(value))
+                : conversion.decode(version, key, value);
+    }
+
+    Map.Entry<K, V> decode(int version, byte[] key, byte[] value) {
+        K decoded = decodeKey(key);
+        return Map.entry(decoded, decodeValue(version, decoded, value));
     }
 
     Map.Entry<K, V> decode(Map.Entry<byte[], byte[]> row) {

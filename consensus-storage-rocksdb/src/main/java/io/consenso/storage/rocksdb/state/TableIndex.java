@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,15 +42,16 @@ public final class TableIndex<I, K, V> {
     private final String family;
     private final KeyCodec<I> keys;
     private final BiFunction<? super K, ? super V, ? extends I> keyOfRow;
-    private final Predicate<V> condition;
+    private final BiPredicate<K, V> condition;
     private final boolean isUnique;
+    private final @Nullable TableIndex<I, K, ?> former;
 
     private TableIndex(
             Table<K, V> table,
             String family,
             KeyCodec<I> keys,
             BiFunction<? super K, ? super V, ? extends I> keyOfRow,
-            Predicate<V> condition,
+            BiPredicate<K, V> condition,
             boolean isUnique) {
         this.table = table;
         this.family = family;
@@ -57,6 +59,23 @@ public final class TableIndex<I, K, V> {
         this.keyOfRow = Objects.requireNonNull(keyOfRow);
         this.condition = condition;
         this.isUnique = isUnique;
+        RowConversion<K, ?, V> conversion = table.conversion();
+        former = conversion == null ? null : before(conversion);
+    }
+
+    private <A> TableIndex<I, K, A> before(RowConversion<K, A, V> conversion) {
+        return new TableIndex<I, K, A>(
+                conversion.former(),
+                family,
+                keys,
+                (key, old) -> keyOfRow.apply(key, conversion.upgraded(key, old)),
+                (key, old) -> condition.test(key, conversion.upgraded(key, old)),
+                isUnique);
+    }
+
+    /** Returns this index for the row type that a version stores. */
+    TableIndex<I, K, ?> storedIn(int version) {
+        return former == null || version >= table.firstVersion() ? this : former.storedIn(version);
     }
 
     static <I, K, V> TableIndex<I, K, V> of(
@@ -65,7 +84,7 @@ public final class TableIndex<I, K, V> {
             throw new IllegalArgumentException("the name of an index has the form of that of a table: " + name);
         }
         return new TableIndex<>(
-                table, familyPrefix(table.name()) + name, KeyCodec.of(type), keyOfRow, value -> true, false);
+                table, familyPrefix(table.name()) + name, KeyCodec.of(type), keyOfRow, (key, value) -> true, false);
     }
 
     /** Returns how the names of the column families of a table's indexes begin. */
@@ -90,7 +109,9 @@ public final class TableIndex<I, K, V> {
 
     /** Returns a copy that has only the rows with such a value. The key of other rows is not computed. */
     public TableIndex<I, K, V> onlyIf(Predicate<? super V> included) {
-        return new TableIndex<>(table, family, keys, keyOfRow, condition.and(included), isUnique);
+        Objects.requireNonNull(included);
+        return new TableIndex<>(
+                table, family, keys, keyOfRow, condition.and((key, value) -> included.test(value)), isUnique);
     }
 
     /** Returns the range of all rows in this index. Its methods narrow it. */
@@ -105,7 +126,7 @@ public final class TableIndex<I, K, V> {
 
     /** Returns the key of the entry for a row, or null if it has none. The value of an entry is the key of its row. */
     byte @Nullable [] entryOf(byte[] key, Map.Entry<K, V> row) {
-        if (!condition.test(row.getValue())) {
+        if (!condition.test(row.getKey(), row.getValue())) {
             return null;
         }
         I own = keyOfRow.apply(row.getKey(), row.getValue());

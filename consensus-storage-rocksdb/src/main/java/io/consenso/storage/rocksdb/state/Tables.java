@@ -7,7 +7,8 @@ import java.util.Map;
 
 /**
  * Reads and changes the tables for one command, on its thread. Reads see all earlier writes. A scan also sees writes to keys
- * that it has not reached yet. If the command throws, its writes are undone.
+ * that it has not reached yet, unless you use {@link Range#skipLaterWrites}. If the command throws, its writes are
+ * undone.
  */
 public interface Tables extends TableReader {
     /**
@@ -17,7 +18,7 @@ public interface Tables extends TableReader {
      */
     int COMMAND_BYTES_MAX = 32 << 20;
 
-    /** Sets the value of a key. See also {@link TableIndex#unique}. */
+    /** Sets the value of a key. See also {@link TableIndex#unique} and {@link Table#convertedIn}. */
     <K, V> void put(Table<K, V> table, K key, V value);
 
     /** Removes a key, if it exists. */

@@ -7,7 +7,8 @@
  * io.consenso.storage.rocksdb.state.TableIndex}:
  *
  * <ul>
- *   <li>If a step replaces a table, its indexes are filled anew. They decode rows with the {@code Table} that declares
+ *   <li>An index of the result of {@code Table.convertedIn} serves all row types of that table, and needs no new step.
+ *   <li>If your own step replaces a table, its indexes are filled anew. They decode rows with the {@code Table} that declares
  *       them, so declare an index once for each form of the rows, with the same name, and give the new one a step.
  *   <li>A new unique index stops the migration while two rows have the same key, and names them.
  *   <li>Never change the functions of an index. Declare a new one with a step. A replica finds most such changes at its
