@@ -21,7 +21,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /** Version 2 of the job queue. It adds priorities and an index by queue to the {@link ReleasedJobQueue}. */
 public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Find, JobQueue.Answer, Bytes> {
@@ -70,16 +69,20 @@ public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.
     static final Table<String, Long> COUNTERS = Table.of("counters", Codec.UTF8, Codec.LONG);
 
     // tag::tables[]
-    record OldJob(String queue, String text, long addedMillis) {
-        Job converted() {
-            return new Job(queue, text, 0, Instant.ofEpochMilli(addedMillis));
-        }
-    }
+    record OldJob(String queue, String text, long addedMillis) {}
 
     public record Job(String queue, String payload, int priority, Instant submitted) {}
 
-    static final Table<Long, OldJob> OLD_JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(OldJob.class));
-    public static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(Job.class));
+    public static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(OldJob.class))
+            .convertedIn(
+                    2,
+                    Jackson2Codec.of(Job.class),
+                    (id, old) -> new Job(old.queue(), old.text(), 0, Instant.ofEpochMilli(old.addedMillis())),
+                    (id, job) -> new OldJob(
+                            job.queue(), job.payload(), job.submitted().toEpochMilli()));
+    // end::tables[]
+
+    // tag::fill[]
     public static final Table<String, Long> BY_QUEUE = Table.of("by-queue", Codec.UTF8, Codec.LONG);
 
     public JobQueue() {
@@ -88,23 +91,16 @@ public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.
 
     @Override
     protected List<MigrationStep> migrationSteps() {
-        return List.of(
-                MigrationStep.convert(2, OLD_JOBS, JOBS, (id, old) -> old.converted()),
-                MigrationStep.fill(2, OLD_JOBS, BY_QUEUE, (id, old) -> Map.of(indexKey(id, old.converted()), id)));
+        return List.of(MigrationStep.fill(2, JOBS, BY_QUEUE, (id, job) -> Map.of(indexKey(id, job), id)));
     }
 
     private static void store(long id, Job job, Tables tables) {
-        if (tables.version() < 2) {
-            tables.put(
-                    OLD_JOBS,
-                    id,
-                    new OldJob(job.queue(), job.payload(), job.submitted().toEpochMilli()));
-        } else {
-            tables.put(JOBS, id, job);
+        tables.put(JOBS, id, job);
+        if (tables.version() >= 2) {
             tables.put(BY_QUEUE, indexKey(id, job), id);
         }
     }
-    // end::tables[]
+    // end::fill[]
 
     @Override
     protected Answer apply(Change change, Tables tables, CommandContext<Change, Bytes> context) {
@@ -150,7 +146,7 @@ public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.
     // tag::finish[]
     private static Done finish(long id, Tables tables) {
         if (tables.version() < 2) {
-            tables.delete(OLD_JOBS, id);
+            tables.delete(JOBS, id);
         } else {
             remove(id, tables); // rejects an unknown job with the code NO_JOB
         }
@@ -167,9 +163,7 @@ public final class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.
 
     @Override
     protected Answer answer(Find find, TableView view) {
-        Optional<Job> job =
-                view.version() < 2 ? view.get(OLD_JOBS, find.id()).map(OldJob::converted) : view.get(JOBS, find.id());
-        return found(job.orElseThrow(() -> noJob(find.id())));
+        return found(view.get(JOBS, find.id()).orElseThrow(() -> noJob(find.id())));
     }
 
     private static Found found(Job job) {

@@ -94,10 +94,7 @@ class JobQueueTest {
     static final ReleaseSamples SAMPLES = ReleaseSamples.in(Path.of("src/test/samples/jobs"), Raft.engine())
             .withRows(
                     TableView.class,
-                    view -> Stream.of(
-                                    view.version() < 2 ? JobQueue.OLD_JOBS : JobQueue.JOBS,
-                                    JobQueue.BY_QUEUE,
-                                    JobQueue.COUNTERS)
+                    view -> Stream.of(JobQueue.JOBS, JobQueue.BY_QUEUE, JobQueue.COUNTERS)
                             .flatMap(table -> view.scan(table.all())));
 
     @Test
