@@ -38,6 +38,11 @@ module io.consenso.api {
     exports io.consenso.internal.calls to
             io.consenso.coordination,
             io.consenso.shedlock;
+    exports io.consenso.internal.codec to
+            io.consenso.jackson2,
+            io.consenso.jackson3,
+            io.consenso.protobuf,
+            io.consenso.storage.rocksdb;
     exports io.consenso.internal.disk to
             io.consenso.storage.rocksdb,
             io.consenso.testkit;

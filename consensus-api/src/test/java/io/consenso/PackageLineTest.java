@@ -33,6 +33,7 @@ class PackageLineTest {
             "io.consenso.internal",
             "io.consenso.internal.advice",
             "io.consenso.internal.calls",
+            "io.consenso.internal.codec",
             "io.consenso.internal.disk",
             "io.consenso.internal.json",
             "io.consenso.internal.metrics",

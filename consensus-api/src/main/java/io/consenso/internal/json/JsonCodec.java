@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CodecException;
+import io.consenso.internal.codec.DescribedCodec;
+import io.consenso.internal.codec.StoredType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -16,7 +18,7 @@ import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between values and canonical JSON, with the writer and the reader of a library. */
-public final class JsonCodec<T> implements Codec<T> {
+public final class JsonCodec<T> implements Codec<T>, DescribedCodec {
     /** How deep objects and arrays may be nested. The limit keeps the result independent of the size of the stack. */
     public static final int DEPTH_MAX = 100;
 
@@ -24,14 +26,27 @@ public final class JsonCodec<T> implements Codec<T> {
     public static final char SET_START = '<';
 
     private final Class<?> type;
+    private final List<StoredType> types;
     private final Conversion<List<T>, String> writer;
     private final Conversion<String, T> reader;
 
     /** The writer gets the value as the only element of a list, because Jackson ignores the type arguments of a root. */
-    public JsonCodec(Class<?> type, Conversion<List<T>, String> writer, Conversion<String, T> reader) {
+    public JsonCodec(
+            Class<?> type, List<StoredType> types, Conversion<List<T>, String> writer, Conversion<String, T> reader) {
         this.type = type;
+        this.types = types;
         this.writer = writer;
         this.reader = reader;
+    }
+
+    @Override
+    public String kind() {
+        return "json";
+    }
+
+    @Override
+    public List<StoredType> types() {
+        return types;
     }
 
     @Override

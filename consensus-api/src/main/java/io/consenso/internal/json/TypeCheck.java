@@ -203,7 +203,7 @@ public final class TypeCheck<J> {
         return type.getSuperclass() == null ? own : own + countFields(type.getSuperclass());
     }
 
-    private static boolean isScalar(Class<?> type) {
+    static boolean isScalar(Class<?> type) {
         return type.isPrimitive()
                 || KEYS.contains(type)
                 || type == Double.class

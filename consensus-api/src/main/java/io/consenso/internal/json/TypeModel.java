@@ -50,6 +50,9 @@ public interface TypeModel<J> {
 
     boolean canCreate(J type) throws IOException;
 
+    /** Returns the JSON of a value. */
+    String text(J type, Object value) throws IOException;
+
     /** Encodes the value and decodes it again. */
     Object copy(J type, Object value) throws IOException;
 }

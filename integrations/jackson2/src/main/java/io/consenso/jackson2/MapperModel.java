@@ -123,8 +123,13 @@ final class MapperModel implements TypeModel<JavaType> {
     }
 
     @Override
+    public String text(JavaType type, Object value) throws IOException {
+        return mapper.writerFor(type).writeValueAsString(value);
+    }
+
+    @Override
     public Object copy(JavaType type, Object value) throws IOException {
-        return mapper.readValue(mapper.writerFor(type).writeValueAsString(value), type);
+        return mapper.readValue(text(type, value), type);
     }
 
     private BeanDescription describe(JavaType type) {

@@ -6,6 +6,7 @@ import io.consenso.Codec;
 import io.consenso.CodecException;
 import io.consenso.internal.json.JsonCodec;
 import io.consenso.internal.json.TypeCheck;
+import io.consenso.internal.json.TypeDescription;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.function.Consumer;
@@ -71,10 +72,12 @@ public final class Jackson3Codec {
         settings.accept(builder);
         JsonMapper mapper = builder.build();
         JavaType type = mapper.constructType(declared);
-        TypeCheck.check(new MapperModel(mapper), type);
+        var model = new MapperModel(mapper);
+        TypeCheck.check(model, type);
         ObjectWriter writer = mapper.writerFor(mapper.getTypeFactory().constructCollectionType(List.class, type))
                 .with(new SetMarker());
         ObjectReader reader = mapper.readerFor(type);
-        return new JsonCodec<T>(type.getRawClass(), writer::writeValueAsString, reader::readValue);
+        return new JsonCodec<T>(
+                type.getRawClass(), TypeDescription.of(model, type), writer::writeValueAsString, reader::readValue);
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CodecException;
+import io.consenso.internal.codec.DescribedCodec;
 import java.io.IOException;
 
 /**
@@ -42,7 +43,12 @@ public final class ProtobufCodec {
         }
     }
 
-    private record Messages<T extends Message>(Class<T> type, T empty) implements Codec<T> {
+    private record Messages<T extends Message>(Class<T> type, T empty) implements Codec<T>, DescribedCodec {
+        @Override
+        public String kind() {
+            return "protobuf";
+        }
+
         @Override
         public Bytes encode(T message) {
             if (!type.isInstance(message)) {
