@@ -40,6 +40,7 @@ class PackageLineTest extends PackageLineContract {
             "log.opening",
             "state.budget",
             "state.rows",
+            "state.manifest",
             "state.database",
             "state.batch");
 

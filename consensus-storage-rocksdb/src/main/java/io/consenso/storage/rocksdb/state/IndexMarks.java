@@ -11,8 +11,11 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -114,21 +117,37 @@ final class IndexMarks {
      * @param deleted the keys of the table whose entries may be stale
      */
     boolean matchesSample(TableIndex<?, ?, ?> index, KeyRange deleted) {
-        String table = index.table().name();
+        Predicate<Map.Entry<byte[], byte[]>> hasRow = entry -> deleted.contains(entry.getValue())
+                || index.gives(
+                        entry.getKey(),
+                        entry.getValue(),
+                        batch.get(index.table().name(), entry.getValue()));
         for (KeyRange end : List.of(KeyRange.ALL, KeyRange.ALL.descending())) {
-            boolean hasEntries = batch.scan(table, end).limit(SAMPLE_ROWS).allMatch(row -> {
-                byte[] entry = index.entryOf(row.getKey(), row.getValue());
-                return entry == null || Arrays.equals(batch.get(index.family(), entry), row.getKey());
-            });
-            boolean hasRows = batch.scan(index.family(), end).limit(SAMPLE_ROWS).allMatch(entry -> {
-                byte[] key = entry.getValue();
-                return deleted.contains(key) || index.gives(entry.getKey(), key, batch.get(table, key));
-            });
-            if (!hasEntries || !hasRows) {
+            if (!hasEntries(index, batch.scan(index.table().name(), end).limit(SAMPLE_ROWS))
+                    || !batch.scan(index.family(), end).limit(SAMPLE_ROWS).allMatch(hasRow)) {
                 return false;
             }
         }
-        return true;
+        return !index.fields().layout().startsWith("Enum ")
+                || firstOfEachConstant(index.family()).allMatch(hasRow);
+    }
+
+    /** Returns whether the index has the entries that this build computes for these rows. */
+    boolean hasEntries(TableIndex<?, ?, ?> index, Stream<Map.Entry<byte[], byte[]>> rows) {
+        return rows.allMatch(row -> {
+            byte[] entry = index.entryOf(row.getKey(), row.getValue());
+            return entry == null || Arrays.equals(batch.get(index.family(), entry), row.getKey());
+        });
+    }
+
+    /** These entries reveal a renamed constant in data that has no manifest yet. */
+    private Stream<Map.Entry<byte[], byte[]>> firstOfEachConstant(String family) {
+        return Stream.iterate(batch.scan(family, KeyRange.ALL).findFirst(), Optional::isPresent, entry -> {
+                    byte[] constant = Arrays.copyOf(entry.orElseThrow().getKey(), KeyField.ENUM_BYTES);
+                    return batch.scan(family, KeyRange.ALL.above(KeyRange.prefix(constant)))
+                            .findFirst();
+                })
+                .flatMap(Optional::stream);
     }
 
     private boolean isEmpty(String family) {

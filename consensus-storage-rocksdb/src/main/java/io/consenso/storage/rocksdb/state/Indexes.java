@@ -94,7 +94,10 @@ final class Indexes {
 
     static IllegalStateException changed(TableIndex<?, ?, ?> index) {
         return new IllegalStateException("the entries of the index " + index + " do not fit the functions of this"
-                + " build; keep the former ones, and fill a new index with MigrationStep.index");
+                + " build; keep the former ones, and fill a new index with MigrationStep.index"
+                + (index.fields().layout().contains("=")
+                        ? ", or keep the name of a renamed constant with @KeyName"
+                        : ""));
     }
 
     /** Returns the indexes that a write to this table must change. */

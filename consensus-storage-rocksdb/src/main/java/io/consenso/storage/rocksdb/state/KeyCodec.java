@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,34 +105,10 @@ final class KeyCodec<K> implements Codec<K> {
         }
         String constants = type.isEnum()
                 ? Stream.of(type.getEnumConstants())
-                        .map(constant -> "=" + ((Enum<?>) constant).name())
+                        .map(constant -> "=" + KeyField.storedName((Enum<?>) constant))
                         .collect(Collectors.joining())
                 : "";
         return fieldOf(type, List.of()).shape() + " " + (path.isEmpty() ? "key" : path) + constants;
-    }
-
-    /** Returns whether two layouts differ only in names that have not moved, and in constants at the end of an enum. */
-    static boolean canRead(String layout, String stored) {
-        List<List<String>> own = wordsOfFields(layout);
-        List<List<String>> other = wordsOfFields(stored);
-        if (layout.isEmpty() || stored.isEmpty() || own.size() != other.size()) {
-            return false;
-        }
-        List<String> storedNames = other.stream().map(words -> words.get(1)).toList();
-        return IntStream.range(0, own.size()).allMatch(i -> {
-            List<String> field = own.get(i);
-            int position = storedNames.indexOf(field.get(1));
-            int shared = Math.min(field.size(), other.get(i).size());
-            return field.get(0).equals(other.get(i).get(0))
-                    && (position < 0 || position == i)
-                    && field.subList(2, shared).equals(other.get(i).subList(2, shared));
-        });
-    }
-
-    private static List<List<String>> wordsOfFields(String layout) {
-        return Stream.of(layout.split(", ", -1))
-                .map(field -> List.of(field.split("[ =]", -1)))
-                .toList();
     }
 
     int fieldCount() {

@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ record KeyField(
         Class<?> type, String shape, BiConsumer<Object, ByteArrayOutputStream> writer, Function<ByteBuffer, ?> reader) {
     /** A text or bytes end with 0 and 1. A 0 within them is followed by 255. */
     static final int END_BYTES = 2;
+
+    static final int ENUM_BYTES = 4;
 
     private static final Map<Class<?>, KeyField> BY_TYPE = Map.ofEntries(
             entry(number(Boolean.class, 1, value -> value ? 1 : 0, stored -> stored != 0)),
@@ -88,17 +91,20 @@ record KeyField(
     @SuppressWarnings("EnumOrdinal") // it is the order of the constants
     private static KeyField ofEnum(Class<?> type) {
         Object[] constants = type.getEnumConstants();
+        int[] hashes = Stream.of(constants)
+                .mapToInt(constant -> (short) storedName((Enum<?>) constant).hashCode())
+                .toArray();
         return new KeyField(
                 type,
                 "Enum",
                 (value, out) -> {
                     writeSigned(((Enum<?>) value).ordinal(), 2, out);
-                    writeSigned(hashOfName(value), 2, out);
+                    writeSigned(hashes[((Enum<?>) value).ordinal()], 2, out);
                 },
                 in -> {
                     int position = (int) readSigned(in, 2);
                     long hash = readSigned(in, 2);
-                    if (position < 0 || position >= constants.length || hash != hashOfName(constants[position])) {
+                    if (position < 0 || position >= constants.length || hash != hashes[position]) {
                         throw new IllegalArgumentException("a key has another constant at position " + position + " of "
                                 + type.getName() + "; add constants only at the end, and rename none");
                     }
@@ -106,8 +112,19 @@ record KeyField(
                 });
     }
 
-    private static short hashOfName(Object constant) {
-        return (short) ((Enum<?>) constant).name().hashCode();
+    /** Returns the {@link KeyName} of a constant, or else its Java name. */
+    static String storedName(Enum<?> constant) {
+        KeyName former;
+        try {
+            former = constant.getDeclaringClass().getField(constant.name()).getAnnotation(KeyName.class);
+        } catch (NoSuchFieldException e) {
+            // An obfuscator has renamed the field.
+            return constant.name();
+        }
+        if (former != null && !former.value().matches("\\p{javaJavaIdentifierPart}+")) {
+            throw new IllegalArgumentException("the @KeyName of " + constant.name() + " must be its former Java name");
+        }
+        return former == null ? constant.name() : former.value();
     }
 
     private static long reverseIfNegative(long bits) {

@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.manifest.Encodings;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Collection;
 import java.util.List;
@@ -51,6 +52,7 @@ final class KeyMarks {
     private static Table<?, ?> formOf(Table<?, ?> declared, int version, List<MigrationStep> steps) {
         int firstRead = Integer.MAX_VALUE;
         MigrationStep lastWriter = null;
+        boolean isReplaced = false;
         for (MigrationStep step : steps) {
             Table<?, ?> source = step.source();
             Table<?, ?> before = source == null ? step.target() : source;
@@ -59,6 +61,7 @@ final class KeyMarks {
                     return before;
                 } else if (before.keyLayout().equals(declared.keyLayout())) {
                     firstRead = Math.min(firstRead, step.version());
+                    isReplaced |= Manifest.describe(before).equals(Manifest.describe(declared));
                 }
             }
             if (step.version() <= version
@@ -67,7 +70,13 @@ final class KeyMarks {
                 lastWriter = step;
             }
         }
-        return lastWriter != null && lastWriter.version() >= firstRead ? lastWriter.target() : declared;
+        if (lastWriter == null || lastWriter.version() < firstRead) {
+            return declared;
+        }
+        // The declared rows may have gained fields since the last step wrote them.
+        return isReplaced || !lastWriter.target().keyLayout().equals(declared.keyLayout())
+                ? lastWriter.target()
+                : declared;
     }
 
     /** Throws {@link IllegalStateException} unless the table finds its rows. Saves the batch. */
@@ -78,7 +87,7 @@ final class KeyMarks {
             return;
         } else if (stored.equals(UNKNOWN)) {
             requireEnds(table, version);
-        } else if (!KeyCodec.canRead(table.keyLayout(), stored)
+        } else if (!Encodings.canRead(table.keyLayout(), stored)
                 && ends(table).findAny().isPresent()) {
             throw changed(table, describe(stored), version, null);
         }
@@ -123,7 +132,8 @@ final class KeyMarks {
         return new IllegalStateException(
                 "the stored keys of " + table + " have " + stored + ", but this build declares "
                         + describe(table.keyLayout()) + " for version " + version + " and would miss the rows; keep the"
-                        + " former Table, and declare MigrationStep.fill from it to the new one for a higher version",
+                        + " former Table, and declare MigrationStep.fill from it to the new one for a higher version"
+                        + (stored.contains("=") ? ", or keep the name of a renamed constant with @KeyName" : ""),
                 cause);
     }
 

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.storage.rocksdb.internal.state.database.Tuning;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -38,18 +39,31 @@ final class MachineTuning implements Tuning {
 
     private boolean overridesMemoryBytes() {
         try {
-            for (Class<?> type = machine.getClass(); type != RocksStateMachine.class; type = type.getSuperclass()) {
-                if (Stream.of(type.getDeclaredMethods())
-                        .anyMatch(
-                                method -> method.getName().equals("memoryBytes") && method.getParameterCount() == 0)) {
-                    return true;
-                }
-            }
-            return false;
+            return overrides("memoryBytes");
         } catch (NoClassDefFoundError e) {
             // Some other method names a class that is missing. The inherited method returns 128 MiB.
             return machine.memoryBytes() != 128 << 20;
         }
+    }
+
+    /** Returns whether the state machine may convert rows without a step, when the version rises. */
+    boolean convertsWithoutSteps() {
+        try {
+            return overrides("versionRaised", int.class, Tables.class);
+        } catch (NoClassDefFoundError e) {
+            return true;
+        }
+    }
+
+    private boolean overrides(String name, Class<?>... parameters) {
+        for (Class<?> type = machine.getClass(); type != RocksStateMachine.class; type = type.getSuperclass()) {
+            if (Stream.of(type.getDeclaredMethods())
+                    .anyMatch(method ->
+                            method.getName().equals(name) && Arrays.equals(method.getParameterTypes(), parameters))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -8,10 +8,13 @@ import io.consenso.MigratingState;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.proto.StateManifest;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +27,7 @@ final class OpenTables {
 
     private final StateDatabase database;
     private final IndexedBatch batch;
-    private final Collection<Table<?, ?>> declared;
+    private final Manifest manifest;
     private final IndexPlan plan;
     private Indexes indexes;
     private @Nullable RunningMigration migration;
@@ -40,19 +43,24 @@ final class OpenTables {
         void read(InputStream in, TableLoader tables) throws IOException;
     }
 
-    /** Throws {@link IllegalStateException} if the declarations do not fit the stored rows. */
-    OpenTables(StateDatabase database, Collection<Table<?, ?>> declared, IndexPlan plan) {
+    /** Throws if the declarations do not fit the stored rows. */
+    OpenTables(
+            StateDatabase database,
+            Collection<Table<?, ?>> declared,
+            IndexPlan plan,
+            StateManifest found,
+            boolean convertsWithoutSteps) {
         this.database = database;
-        this.declared = declared;
         this.plan = plan;
         batch = new IndexedBatch(database);
+        manifest = new Manifest(database, batch, declared, plan, found, convertsWithoutSteps);
         if (!database.resume()) {
             new IndexMarks(batch).revokeAll();
         }
         migration = RunningMigration.load(database, batch);
         byte[] stored = database.get(null, StateDatabase.OWN_FAMILY, VERSION);
         version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
-        requireKeys(version);
+        manifest.require(version);
         indexes = new Indexes(plan, version, database, batch);
         indexes.requireUsable(batch);
         if (migration == null) {
@@ -61,11 +69,6 @@ final class OpenTables {
                     .min(Integer::compare)
                     .ifPresent(to -> MigrationWarmUp.run(database, batch, to, steps(to)));
         }
-    }
-
-    private void requireKeys(int of) {
-        KeyMarks.tablesOf(of, declared, plan.steps())
-                .forEach(table -> new KeyMarks(database, batch).require(table, of));
     }
 
     private List<MigrationStep> steps(int to) {
@@ -130,6 +133,7 @@ final class OpenTables {
     void capture(Path target) {
         batch.write();
         database.capture(target, !indexes.isEmpty());
+        manifest.write(target, version);
     }
 
     MigratingState.Part planPart(int to, int rowsMax) {
@@ -141,8 +145,17 @@ final class OpenTables {
     }
 
     void applyPart(Bytes changes, ShadowRows.Digest digest) {
+        RunningMigration before = migration;
         migration = RunningMigration.apply(migration, database, batch, changes, digest);
         hasMigrated = migration == null;
+        if (hasMigrated) {
+            ByteBuffer in = changes.asByteBuffer();
+            if (in.hasRemaining() && Fields.readInt(in) == RunningMigration.BEGIN) {
+                manifest.afterMigration(MigrationLayout.read(in));
+            } else if (before != null) {
+                manifest.afterMigration(before.layout());
+            }
+        }
     }
 
     /**
@@ -155,7 +168,7 @@ final class OpenTables {
         indexes = new Indexes(plan, raised, database, batch);
         if (hasMigrated) {
             hasMigrated = false;
-            requireKeys(raised);
+            manifest.require(raised);
             indexes.requireUsable(batch);
         }
         try {
@@ -190,7 +203,8 @@ final class OpenTables {
         }
         familyNames().stream().filter(ColumnFamilies::isTable).forEach(new KeyMarks(database, batch)::forget);
         batch.save();
-        requireKeys(ofStream);
+        manifest.clear();
+        manifest.require(ofStream);
         migration = RunningMigration.load(database, batch);
         storeVersion(ofStream);
         batch.write();

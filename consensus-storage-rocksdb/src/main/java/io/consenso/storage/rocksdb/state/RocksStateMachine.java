@@ -20,6 +20,7 @@ import io.consenso.storage.rocksdb.internal.state.database.DatabaseMetrics;
 import io.consenso.storage.rocksdb.internal.state.database.LiveFiles;
 import io.consenso.storage.rocksdb.internal.state.database.NativeChecksums;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.manifest.ManifestFile;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -345,9 +346,11 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     public final void open(Path live) throws IOException {
         close();
         IndexPlan checked = plan();
-        StateDatabase database = StateDatabase.open(live, new MachineTuning(this, declared));
+        var tuning = new MachineTuning(this, declared);
+        StateDatabase database = StateDatabase.open(live, tuning);
         try {
-            open = new OpenTables(database, declared.values(), checked);
+            open = new OpenTables(
+                    database, declared.values(), checked, ManifestFile.read(live), tuning.convertsWithoutSteps());
         } catch (IOError e) {
             database.close();
             throw new IOException(e.getMessage(), e);

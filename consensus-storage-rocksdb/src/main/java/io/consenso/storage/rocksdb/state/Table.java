@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Table<K, V> {
     private final String name;
     private final DepthSafeCodec<K> keys;
-    private final Codec<V> values;
+    private final DepthSafeCodec<V> values;
     private final @Nullable KeyCodec<K> fields;
     private final String layout;
     private final @Nullable RowConversion<K, ?, V> conversion;
@@ -69,9 +69,9 @@ public final class Table<K, V> {
      * {@code String}, {@link Bytes}, {@code UUID}, {@code Instant}, {@code LocalDate}, an enum, or a record of these. It is
      * never null. The order is that of {@code compareTo}, but bytes and UUIDs count as unsigned.
      *
-     * <p>A later build may rename a record and its fields, and add constants at the end of an enum. Any other change needs
-     * {@link MigrationStep#fill}, and so does the change between a codec and a class. Without that step, a replica
-     * that has rows does not start.
+     * <p>A later build may rename a record and its fields, and add constants at the end of an enum. A renamed constant needs
+     * a {@link KeyName}. Any other change needs {@link MigrationStep#fill}, and so does the change between a codec and a
+     * class. Without that step, a replica that has rows does not start.
      *
      * @throws IllegalArgumentException if the class cannot be a key
      */
@@ -180,6 +180,14 @@ public final class Table<K, V> {
     public <I> TableIndex<I, K, V> index(
             String name, Class<I> type, BiFunction<? super K, ? super V, ? extends I> keyOfRow) {
         return TableIndex.of(this, name, type, keyOfRow);
+    }
+
+    DepthSafeCodec<K> keyCodec() {
+        return keys;
+    }
+
+    DepthSafeCodec<V> valueCodec() {
+        return values;
     }
 
     KeyCodec<K> fields() {

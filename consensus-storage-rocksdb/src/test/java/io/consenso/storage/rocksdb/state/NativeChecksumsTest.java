@@ -43,7 +43,9 @@ class NativeChecksumsTest {
             machine.close();
         }
         try (Stream<Path> files = Files.list(directory.resolve(name))) {
-            return files.filter(file -> !file.endsWith("CURRENT")).sorted().toList();
+            return files.filter(file -> !file.endsWith("CURRENT") && !file.endsWith("consenso.manifest"))
+                    .sorted()
+                    .toList();
         }
     }
 

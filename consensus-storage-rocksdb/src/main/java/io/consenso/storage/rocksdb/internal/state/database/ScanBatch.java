@@ -105,6 +105,25 @@ record ScanBatch(List<Map.Entry<byte[], byte[]>> rows, End end) {
         return rows;
     }
 
+    /** See {@link StateDatabase#sample}. The status of the iterator is ignored on purpose. */
+    static List<Map.Entry<byte[], byte[]>> sample(RocksDB db, ColumnFamilyHandle family, boolean fromEnd, int rowsMax) {
+        List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
+        try (var reads = new ReadOptions();
+                RocksIterator iterator = db.newIterator(
+                        family,
+                        reads.setTotalOrderSeek(true).setFillCache(false).setMaxSkippableInternalKeys(10_000))) {
+            Runnable seek = fromEnd ? iterator::seekToLast : iterator::seekToFirst;
+            Runnable step = fromEnd ? iterator::prev : iterator::next;
+            long bytes = 0;
+            for (seek.run(); iterator.isValid() && rows.size() < rowsMax && bytes < BYTES; step.run()) {
+                byte[] value = iterator.value();
+                rows.add(Map.entry(iterator.key(), value));
+                bytes += value.length;
+            }
+        }
+        return rows;
+    }
+
     /** Returns the keys of the range that lie before the first row. */
     KeyRange emptyStart(KeyRange range) {
         return rows.isEmpty() ? range : range.before(KeyRange.only(rows.get(0).getKey()));

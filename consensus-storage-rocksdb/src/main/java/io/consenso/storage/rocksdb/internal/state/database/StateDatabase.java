@@ -236,6 +236,19 @@ public final class StateDatabase {
         }
     }
 
+    /**
+     * Returns the first or the last rows of a table, as far as they are cheap to read. It stops at many tombstones, and
+     * at a damaged block, which it leaves to the checks that can repair the state.
+     */
+    public List<Map.Entry<byte[], byte[]>> sample(String table, boolean fromEnd, int rowsMax) {
+        return call(() -> {
+            ColumnFamilyHandle handle = families.find(null, table);
+            return handle == null || !canScan(table, KeyRange.ALL.descending())
+                    ? List.of()
+                    : ScanBatch.sample(db, handle, fromEnd, rowsMax);
+        });
+    }
+
     /** Returns how many bytes of writes may wait in the heap. */
     public long bufferBytes() {
         return options.bufferBytes();

@@ -1,0 +1,45 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.manifest;
+
+/**
+ * A difference between a manifest and a build. It does harm only if the stored rows do not meet its condition.
+ *
+ * @param name of the table, or of the index
+ * @param text says what differs
+ */
+public record Difference(Subject subject, String name, Condition condition, String text) {
+    /** What differs. */
+    public enum Subject {
+        TABLE("keep the former name, or pass both tables to the constructor and move the rows with"
+                + " MigrationStep.convert; to delete the rows, declare MigrationStep.drop"),
+        KEYS("keep the stored names with @JsonProperty or @JsonTypeName, or keep the former Table and declare"
+                + " MigrationStep.fill from it to the new one"),
+        VALUES("keep the stored names with @JsonProperty or @JsonTypeName, or keep the former Table and declare"
+                + " MigrationStep.convert from it to the new one"),
+        INDEX("keep the order of fields and constants, and the former name of a constant with @KeyName, or keep the"
+                + " former index and declare MigrationStep.index with a new one"),
+        STEP("declare the step");
+
+        private final String remedy;
+
+        Subject(String remedy) {
+            this.remedy = remedy;
+        }
+    }
+
+    /** What makes a difference harmless, from the weakest condition to the strongest. */
+    public enum Condition {
+        /** The build can decode every row. */
+        DECODES,
+        /** The build would write the stored bytes for every row. */
+        SAME_BYTES,
+        /** The table has no rows. */
+        EMPTY
+    }
+
+    /** Says what differs, and what to declare in a group with this version. */
+    public String explain(int version) {
+        return text + "; " + subject.remedy + " for a version above " + version;
+    }
+}

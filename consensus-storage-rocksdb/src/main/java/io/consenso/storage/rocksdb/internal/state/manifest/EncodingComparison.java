@@ -1,0 +1,117 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.manifest;
+
+import io.consenso.storage.rocksdb.internal.state.manifest.Difference.Condition;
+import io.consenso.storage.rocksdb.internal.state.manifest.Difference.Subject;
+import io.consenso.storage.rocksdb.proto.StateManifest.Encoding;
+import io.consenso.storage.rocksdb.proto.StateManifest.JsonType;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the stored encoding of the keys or the values of one table with the declared one. */
+final class EncodingComparison {
+    private static final Set<String> PRIMITIVES =
+            Set.of("boolean", "char", "byte", "short", "int", "long", "float", "double");
+
+    /** Within each list, a type can hold every value of the earlier ones. */
+    private static final List<List<String>> WIDENINGS = List.of(
+            List.of("byte", "short", "int", "long"),
+            List.of("byte", "short", "int", "double"),
+            List.of("Byte", "Short", "Integer", "Long", "BigInteger", "BigDecimal"),
+            List.of("Byte", "Short", "Integer", "Double", "BigDecimal"));
+
+    private final Subject subject;
+    private final String table;
+    private final Encoding stored;
+    private final Encoding declared;
+    private final Set<List<Integer>> compared = new HashSet<>();
+    private @Nullable Difference strongest;
+
+    EncodingComparison(Subject subject, String table, Encoding stored, Encoding declared) {
+        this.subject = subject;
+        this.table = table;
+        this.stored = stored;
+        this.declared = declared;
+    }
+
+    /** Returns the difference with the strongest condition, which implies those of the others. */
+    Optional<Difference> run() {
+        if (!stored.getCodec().equals(declared.getCodec())) {
+            if (!declared.getCodec().equals("bytes")) {
+                add(
+                        mayHold(stored, declared) || mayHold(declared, stored) ? Condition.DECODES : Condition.EMPTY,
+                        "the codec " + stored.getCodec(),
+                        declared.getCodec());
+            }
+        } else if (!Encodings.covers(declared.getLayout(), stored.getLayout())) {
+            add(Condition.SAME_BYTES, "the fields (" + stored.getLayout() + ")", "(" + declared.getLayout() + ")");
+        } else if (stored.getTypesCount() > 0) {
+            compareTypes(0, 0, "$", false);
+        }
+        return Optional.ofNullable(strongest);
+    }
+
+    /** Returns whether an application may have written the inner format itself, and passed it to the outer codec. */
+    private static boolean mayHold(Encoding outer, Encoding inner) {
+        return switch (outer.getCodec()) {
+            case "custom", "bytes" -> true;
+            case "utf8" ->
+                inner.getTypesCount() > 0 && !inner.getTypes(0).getKind().equals("String");
+            default -> false;
+        };
+    }
+
+    private void compareTypes(int storedPosition, int declaredPosition, String path, boolean isField) {
+        JsonType before = stored.getTypes(storedPosition);
+        JsonType now = declared.getTypes(declaredPosition);
+        if (!before.getKind().equals(now.getKind())) {
+            add(
+                    conditionOf(before.getKind(), now.getKind(), isField),
+                    "the type " + before.getKind() + " at " + path,
+                    now.getKind());
+        } else if (compared.add(List.of(storedPosition, declaredPosition))) {
+            before.getMembersMap().forEach((name, position) -> {
+                if (now.containsMembers(name)) {
+                    compareTypes(
+                            position,
+                            now.getMembersOrThrow(name),
+                            path + "." + name,
+                            now.getKind().equals("object"));
+                } else {
+                    // The codecs fail at a name that they do not know.
+                    add(
+                            Condition.DECODES,
+                            "the name '" + name + "' at " + path,
+                            "only " + now.getMembersMap().keySet());
+                }
+            });
+        }
+    }
+
+    private static Condition conditionOf(String before, String now, boolean isField) {
+        if (before.equals("custom") || now.equals("custom")) {
+            return Condition.DECODES;
+        } else if (isField && PRIMITIVES.contains(before) != PRIMITIVES.contains(now)) {
+            // Both zero and null are left out, so one would be read as the other, with the same bytes.
+            return Condition.EMPTY;
+        }
+        boolean widens =
+                WIDENINGS.stream().anyMatch(row -> row.contains(before) && row.indexOf(before) < row.indexOf(now));
+        return widens ? Condition.DECODES : Condition.SAME_BYTES;
+    }
+
+    private void add(Condition condition, String before, String now) {
+        if (strongest == null || condition.compareTo(strongest.condition()) > 0) {
+            strongest = new Difference(
+                    subject,
+                    table,
+                    condition,
+                    "the stored " + (subject == Subject.KEYS ? "keys" : "values") + " of " + table + " have " + before
+                            + ", but this build declares " + now);
+        }
+    }
+}
