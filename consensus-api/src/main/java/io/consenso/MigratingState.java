@@ -49,6 +49,27 @@ public interface MigratingState {
     void applyPart(int version, Bytes changes);
 
     /**
+     * Checks that this build can use what the parts have built so far, which another build may have planned. Runs on the
+     * leader before each part, and on every replica before the last one. It must not change the replicated state. By
+     * default, it accepts everything.
+     *
+     * <p>Throw an exception to object. The migration then does not end, and the replica keeps running. A leader that
+     * objects still calls {@link #planPart}, which can return a part that starts over.
+     *
+     * @return false to be called again. Commands wait for each call, so check a large state a few milliseconds at a time
+     */
+    default boolean checkProgress(int version) {
+        return true;
+    }
+
+    /**
+     * Checks that this build can apply the last part and then raise the version. From version 5 of the library on, it runs
+     * on every replica before that part is logged, after {@link #checkProgress} has returned true. It must not change the
+     * replicated state. An exception stops the migration, and the leader asks again later.
+     */
+    default void checkLastPart(int version, Bytes changes) {}
+
+    /**
      * A bounded piece of a migration.
      *
      * @param changes what {@link #applyPart} receives

@@ -258,7 +258,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                 .min(Integer::compare);
     }
 
-    /** Only the leader knows of a failed step. */
+    /** Prefers the report of the leader, which learns of a failed step first. */
     Optional<String> migration() {
         return members.stream()
                 .filter(row -> row.migration() != null)

@@ -3,8 +3,9 @@
 package io.consenso.runtime.internal.migration;
 
 import io.consenso.Bytes;
-import io.consenso.DiskState;
 import io.consenso.ForeignText;
+import io.consenso.MigrationStatus;
+import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
@@ -14,13 +15,18 @@ import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.MigrationCodec;
+import io.consenso.runtime.proto.MigrationAnswer;
 import io.consenso.runtime.proto.MigrationPart;
-import java.io.IOError;
+import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +36,18 @@ import org.slf4j.Logger;
  * Lets a leader log the parts of a migration, in turns with commands. A part is valid only for the state on which it was
  * planned. So the leader holds commands back, waits until its log is applied, plans the part, and proposes it. Loop lane
  * only.
+ *
+ * <p>The last part needs two {@linkplain CheckRound rounds} of consent. The first covers the earlier parts and may take long,
+ * so commands go on. The second covers the last part itself, so commands wait. After a stop, the members may run different
+ * builds, and all must answer. Otherwise a member that is down does not keep the group from its new version.
  */
 public final class MigrationTurn extends LoopTask {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.loop.MigrationTurn");
 
+    private static final long ASK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final ReplicaContext context;
+    private final MemberCheck ownCheck;
     private final LogTail tail;
     private final ApplyLane apply;
     private final Migrations migrations;
@@ -47,6 +60,17 @@ public final class MigrationTurn extends LoopTask {
     private Stage stage = Stage.IDLE;
     private @Nullable CompletableFuture<Optional<MigrationPart>> planned;
     private Optional<String> failure = Optional.empty();
+    private @Nullable CheckRound round;
+
+    /** The members that were silent in the first round. Null until such a round has succeeded. */
+    private @Nullable Set<PeerId> silent;
+
+    /** Whether the failure comes from a round, so that further parts do not disprove it. */
+    private boolean awaitsMembers;
+
+    /** Whether the last plan was put off, because this build is still checking the earlier parts. */
+    private volatile boolean isChecking;
+
     private long partIndex;
     private boolean areCommandsNext;
     private long heldSinceNanos;
@@ -62,14 +86,19 @@ public final class MigrationTurn extends LoopTask {
         /** Commands are held. The next part is planned when the whole log is applied. */
         DRAINING,
 
+        /** Commands are held while the part is planned, and while the members check the last one. */
         PLANNING,
+
+        /** Commands go on while the members check the parts so far. */
+        CHECKING,
 
         /** The part is not applied yet. */
         PROPOSED
     }
 
-    public MigrationTurn(ReplicaLoop<?> loop, Migrations migrations) {
+    public MigrationTurn(ReplicaLoop<?> loop, Migrations migrations, MemberCheck ownCheck) {
         super(loop);
+        this.ownCheck = ownCheck;
         this.migrations = migrations;
         context = loop.context();
         tail = loop.log().tail();
@@ -91,9 +120,13 @@ public final class MigrationTurn extends LoopTask {
             enter(Stage.COMMANDS);
         } else if (stage == Stage.PROPOSED && apply.appliedIndex() >= partIndex) {
             enter(areCommandsNext ? Stage.COMMANDS : Stage.DRAINING);
+        } else if (stage == Stage.CHECKING) {
+            if (haveMembersAgreed()) {
+                enter(Stage.COMMANDS);
+            }
         } else if (planned != null && planned.isDone()) {
             try {
-                planned.join().ifPresentOrElse(part -> propose(part), () -> pause(POLL_NANOS));
+                planned.join().ifPresentOrElse(this::onPlanned, () -> pause(isChecking ? 0 : POLL_NANOS));
             } catch (CompletionException e) {
                 fail(Objects.requireNonNullElse(e.getCause(), e));
             }
@@ -125,55 +158,165 @@ public final class MigrationTurn extends LoopTask {
     /** Plans the next part. The result is empty if the state cannot be read now. Apply lane. */
     private void plan(CompletableFuture<Optional<MigrationPart>> part) {
         try {
-            boolean isPossible = apply.mayRead() && !apply.isEnding() && migrations.isDue();
-            part.complete(isPossible ? Optional.of(migrations.plan(apply.appliedIndex())) : Optional.empty());
+            boolean isReadable = migrations.isReadable();
+            isChecking = isReadable && !hasCheckedProgress();
+            part.complete(
+                    isReadable && !isChecking ? Optional.of(migrations.plan(apply.appliedIndex())) : Optional.empty());
         } catch (Throwable t) {
-            // The state has not changed. If the leader halted for anything but its disk, each next one would.
-            apply.replication()
-                    .state()
-                    .feature(DiskState.class)
-                    .flatMap(DiskState::diskError)
-                    .ifPresentOrElse(error -> apply.fail(new IOError(error)), () -> part.completeExceptionally(t));
+            if (!migrations.haltIfDiskFailed()) {
+                part.completeExceptionally(t);
+            }
         }
         announce();
     }
 
-    private void propose(MigrationPart part) {
-        if (part.getBase() != tail.lastIndex()) {
-            enter(Stage.DRAINING);
-            return;
+    private boolean hasCheckedProgress() {
+        try {
+            return migrations.state().checkProgress(migrations.target());
+        } catch (RuntimeException objection) {
+            // The next part may start over. If it does not, this member objects again before the end.
+            return !migrations.haltIfDiskFailed();
         }
-        if (failure.isPresent()) {
+    }
+
+    private void onPlanned(MigrationPart part) {
+        if (part.getBase() != tail.lastIndex()) {
+            // Commands may have waited for a round, and the next one could be overtaken as well.
+            enter(round == null ? Stage.DRAINING : Stage.COMMANDS);
+        } else if (!needsConsent(part)) {
+            propose(part);
+        } else if (silent == null) {
+            enter(Stage.CHECKING);
+            round = new CheckRound(loop, part, false, Set.of());
+            ask(round);
+        } else {
+            if (round == null) {
+                round = new CheckRound(loop, part, true, silent);
+            }
+            if (haveMembersAgreed()) {
+                propose(part);
+            }
+        }
+    }
+
+    /** A migration without rows, such as that of a new group, has no result that a member could misread. */
+    private boolean needsConsent(MigrationPart part) {
+        long rows = part.getRows()
+                + migrations.status().map(MigrationStatus::rowsDone).orElse(0L);
+        return part.getRowsLeft() == 0 && isChecked() && (rows > 0 || !migrations.hasNeverStopped());
+    }
+
+    private boolean isChecked() {
+        return Format.CHECKED_MIGRATIONS.isWritten(context.options(), apply.version());
+    }
+
+    private void ask(CheckRound open) {
+        long now = context.host().nanoTime();
+        open.ask(question -> ownCheck.ask(question, answer -> open.answered(context.self(), answer), now), now);
+    }
+
+    /** Continues the round, and stops the migration if it has failed. */
+    private boolean haveMembersAgreed() {
+        CheckRound open = Objects.requireNonNull(round);
+        if (!open.isOver(context.host().nanoTime())) {
+            ask(open);
+            return false;
+        }
+        Optional<String> obstacle = open.obstacle(!migrations.hasNeverStopped()).map(ForeignText::line);
+        awaitsMembers = obstacle.isPresent() || (awaitsMembers && stage == Stage.CHECKING);
+        silent = open.undecided();
+        if (obstacle.isPresent()) {
+            if (!obstacle.equals(failure)) {
+                LOG.warn(
+                        "{}: the migration to version {} cannot end yet: {}",
+                        context.name(),
+                        migrations.target(),
+                        obstacle.get());
+            }
+            stop(obstacle.get(), ASK_AGAIN_NANOS);
+        }
+        return obstacle.isEmpty();
+    }
+
+    private void propose(MigrationPart part) {
+        if (failure.isPresent() && !awaitsMembers) {
             LOG.info("{}: the migration to version {} continues", context.name(), part.getVersion());
             clearFailure();
         }
-        partIndex = part.getBase() + 1;
+        if (part.getRowsLeft() == 0) {
+            silent = null;
+        }
         areCommandsNext = pace.allowsCommandsAfter(
                 part.getRows(), part.getRowsLeft(), context.host().nanoTime() - heldSinceNanos);
+        append(part.toBuilder());
+    }
+
+    private void append(MigrationPart.Builder part) {
+        failure.ifPresent(part::setProblem);
+        partIndex = tail.lastIndex() + 1;
         enter(Stage.PROPOSED);
-        Bytes payload = MigrationCodec.encodeEntry(apply.replication().style(), apply.version(), part);
+        Bytes payload = MigrationCodec.encodeEntry(apply.replication().style(), apply.version(), part.build());
         // A part has outcomes itself, so a series of parts needs seals.
         batcher.propose(Bytes.concat(List.of(payload, batcher.nextSeal())));
     }
 
     private void fail(Throwable cause) {
-        Optional<String> text = Optional.of(ForeignText.line(cause.toString()));
-        if (!text.equals(failure)) {
+        String text = ForeignText.line(cause.toString());
+        if (!Optional.of(text).equals(failure)) {
             LOG.error(
                     "{}: the migration to version {} has stopped, and the group keeps the earlier version; nothing is"
                             + " lost, and a corrected build continues it",
                     context.name(),
-                    migrations.inEffect().application() + 1,
+                    migrations.target(),
                     cause);
         }
-        failure = text;
-        migrations.setFailure(text);
-        pace.reset();
-        pause(retry.pauseNanos());
+        awaitsMembers = false;
+        stop(text, retry.pauseNanos());
         retry.grow();
     }
 
+    /** Pauses, and tells all members why. A part without a base carries only its problem. */
+    private void stop(String problem, long pauseNanos) {
+        failure = Optional.of(problem);
+        migrations.setFailure(failure);
+        silent = null;
+        pace.reset();
+        pause(pauseNanos);
+        if (isChecked() && !failure.map(ForeignText::line).equals(migrations.loggedProblem())) {
+            areCommandsNext = true;
+            append(MigrationPart.newBuilder().setVersion(migrations.target()));
+        }
+    }
+
+    @Override
+    protected boolean handles(Envelope.Kind kind) {
+        return kind == Envelope.Kind.MIGRATION_ANSWER;
+    }
+
+    @Override
+    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+        if (round != null) {
+            round.answered(
+                    from,
+                    Headers.parse(envelope.content(), MigrationAnswer.parser()).header());
+        }
+    }
+
+    /** The member may return with another build, and commands should not wait for it meanwhile. */
+    @Override
+    protected void onDisconnect(PeerId peer, long nowNanos) {
+        if (silent != null
+                && !silent.contains(peer)
+                && loop.progress().membership().contains(peer)) {
+            silent = null;
+        }
+        if (round != null) {
+            round.forget(peer);
+        }
+    }
+
     private void clearFailure() {
+        awaitsMembers = false;
         failure = Optional.empty();
         migrations.setFailure(failure);
         retry.reset();
@@ -187,7 +330,8 @@ public final class MigrationTurn extends LoopTask {
     private void enter(Stage next) {
         stage = next;
         planned = null;
-        boolean isTurn = next != Stage.IDLE && next != Stage.COMMANDS;
+        round = null;
+        boolean isTurn = next != Stage.IDLE && next != Stage.COMMANDS && next != Stage.CHECKING;
         // A primary executes requests on its applied state, which the part would outdate.
         boolean admitsCommands = next == Stage.PROPOSED
                 && areCommandsNext
@@ -219,6 +363,7 @@ public final class MigrationTurn extends LoopTask {
     private void reset() {
         if (isActive()) {
             enter(Stage.IDLE);
+            silent = null;
             clearFailure();
             pace.reset();
             notBeforeNanos = Long.MIN_VALUE;

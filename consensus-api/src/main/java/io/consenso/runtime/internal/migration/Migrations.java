@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.migration;
 
 import io.consenso.Bytes;
+import io.consenso.DiskState;
 import io.consenso.ForeignText;
 import io.consenso.MigratingState;
 import io.consenso.MigrationStatus;
@@ -23,6 +24,8 @@ import io.consenso.runtime.proto.MigrationProgress;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
+import java.io.IOError;
+import java.io.IOException;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,6 +60,7 @@ public final class Migrations implements StatePart {
     private volatile @Nullable MigrationStatus running;
 
     private volatile Optional<String> failure = Optional.empty();
+    private volatile boolean hasNeverStopped;
     private boolean isRestored;
 
     public Migrations(ReplicaContext context, ApplyLane apply, Outcomes outcomes, @Nullable CommandEffects effects) {
@@ -114,7 +118,23 @@ public final class Migrations implements StatePart {
             return Optional.of(new MigrationStatus(next, 0, 0, Optional.of(problem)));
         }
         return Optional.ofNullable(running)
-                .map(now -> new MigrationStatus(now.version(), now.rowsDone(), now.rowsLeft(), failure));
+                .map(now ->
+                        new MigrationStatus(now.version(), now.rowsDone(), now.rowsLeft(), failure.or(now::problem)));
+    }
+
+    /** Returns a line for operators while a migration that has begun is stopped. */
+    public Optional<String> advice() {
+        return status().filter(now -> isDue() && now.problem().isPresent()).map(MigrationStatus::toString);
+    }
+
+    /** Returns the problem of the running migration that all members know from the log. */
+    Optional<String> loggedProblem() {
+        return Optional.ofNullable(running).flatMap(MigrationStatus::problem);
+    }
+
+    /** Returns whether the log shows that the running migration has given no reason to roll out another build. */
+    boolean hasNeverStopped() {
+        return hasNeverStopped;
     }
 
     /** Sets or clears why this leader cannot plan the next part. */
@@ -131,6 +151,15 @@ public final class Migrations implements StatePart {
         if (part != null && part.getBase() == entry.index() - 1) {
             applyPart(part, entry.index());
         }
+        MigrationStatus now = running;
+        if (part != null && part.hasProblem() && now != null && now.version() == part.getVersion()) {
+            hasNeverStopped = false;
+            running = new MigrationStatus(now.version(), now.rowsDone(), now.rowsLeft(), problemOf(part));
+        }
+    }
+
+    private static Optional<String> problemOf(MigrationPart part) {
+        return part.hasProblem() ? Optional.of(ForeignText.line(part.getProblem())) : Optional.empty();
     }
 
     /** Lets the logged version take effect, up to the next migration, and begins that. */
@@ -143,6 +172,7 @@ public final class Migrations implements StatePart {
         takeEffect(next != null && migrates ? next - 1 : logged.application(), index);
         if (migrates) {
             LOG.info("{}: the migration to version {} begins at entry {}", context.name(), next, index);
+            hasNeverStopped = Format.CHECKED_MIGRATIONS.isPartOf(logged);
             begin(new MigrationStatus(inEffect + 1, 0, 0, Optional.empty()), index);
         }
     }
@@ -151,7 +181,7 @@ public final class Migrations implements StatePart {
         MigrationStatus before = running;
         if (before == null || before.version() != progress.version()) {
             try {
-                Objects.requireNonNull(state).migrationBegan(progress.version());
+                state().migrationBegan(progress.version());
             } catch (Exception e) {
                 throw halting("migrationBegan", progress.version(), index, "correct it", e);
             }
@@ -175,8 +205,7 @@ public final class Migrations implements StatePart {
             throw halting("applyPart", version, index, "correct it", e);
         }
         planner.applied(context.host().nanoTime() - start);
-        running =
-                new MigrationStatus(version, before.rowsDone() + part.getRows(), part.getRowsLeft(), Optional.empty());
+        running = new MigrationStatus(version, before.rowsDone() + part.getRows(), part.getRowsLeft(), problemOf(part));
         if (part.getRowsLeft() == 0) {
             takeEffect(version, index);
             migrated.add(version);
@@ -229,11 +258,33 @@ public final class Migrations implements StatePart {
         outcomes.endUpgrade(method);
     }
 
+    /** Returns whether a migration runs, and its state may be read now. */
+    boolean isReadable() {
+        return apply.mayRead() && !apply.isEnding() && isDue();
+    }
+
+    /** Returns the version to which the running migration leads. */
+    int target() {
+        return inEffect + 1;
+    }
+
+    MigratingState state() {
+        return Objects.requireNonNull(state);
+    }
+
+    /**
+     * Halts the replica if its disk has failed, and returns whether it has. No other failure of a plan or a check halts it,
+     * because these change nothing, and would fail on every member.
+     */
+    boolean haltIfDiskFailed() {
+        Optional<IOException> error = machine.feature(DiskState.class).flatMap(DiskState::diskError);
+        error.ifPresent(cause -> apply.fail(new IOError(cause)));
+        return error.isPresent();
+    }
+
     /** Computes the part that may follow this entry. Throws what the application throws. */
     MigrationPart plan(long index) {
-        return planner.plan(Objects.requireNonNull(state), inEffect + 1)
-                .setBase(index)
-                .build();
+        return planner.plan(state(), target()).setBase(index).build();
     }
 
     @Override
@@ -241,7 +292,7 @@ public final class Migrations implements StatePart {
         header.addAllMigrated(migrated);
         MigrationStatus now = running;
         if (now != null) {
-            header.setMigration(MigrationCodec.encode(now));
+            header.setMigration(MigrationCodec.encode(now).toBuilder().setHasNeverStopped(hasNeverStopped));
         }
     }
 
@@ -266,6 +317,7 @@ public final class Migrations implements StatePart {
             restoreVersion(version, index);
         }
         if (header.hasMigration()) {
+            hasNeverStopped = progress.getHasNeverStopped();
             begin(MigrationCodec.decode(progress), index);
         } else {
             running = null;

@@ -22,6 +22,7 @@ import io.consenso.runtime.internal.health.FailureTolerance;
 import io.consenso.runtime.internal.leadership.CommitWatch;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.membership.MembershipChanges;
+import io.consenso.runtime.internal.migration.MemberCheck;
 import io.consenso.runtime.internal.migration.MigrationTurn;
 import io.consenso.runtime.internal.migration.Migrations;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -115,6 +116,7 @@ final class Features {
     }
 
     private List<LoopTask> tasks(OldestVersion oldest, Pacing pacing) {
+        var migrationCheck = new MemberCheck(loop, migrations);
         return List.of(
                 bootstrap,
                 new RemovalNotices(loop),
@@ -129,7 +131,8 @@ final class Features {
                 effects.timers(),
                 new ConsumerProposals(loop, effects.consumers(), space),
                 repairs,
-                new MigrationTurn(loop, migrations),
+                new MigrationTurn(loop, migrations, migrationCheck),
+                migrationCheck,
                 new IdleSeal(loop, digests.outcomes().seals()),
                 // After these, the engine may refuse proposals.
                 members,

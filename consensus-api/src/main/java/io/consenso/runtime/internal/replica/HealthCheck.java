@@ -55,7 +55,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
 
     private Optional<String> ofFeatures() {
         return joined(
-                parts.features.clocks.advice().text(),
+                joined(parts.features.clocks.advice().text(), parts.features.migrations.advice()),
                 parts.features.effects.consumers().advice());
     }
 

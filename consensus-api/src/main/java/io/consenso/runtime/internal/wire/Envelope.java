@@ -98,7 +98,11 @@ public record Envelope(
         /** A question for the wall clock of the receiver, or the answer. */
         CLOCK(16),
         /** A question to the leader, which entries a member still lacks, or the answer. */
-        LOG_NEED(17);
+        LOG_NEED(17),
+        /** The leader asks whether the receiver can use the result of a migration. */
+        MIGRATION_QUESTION(40),
+        /** The reply to MIGRATION_QUESTION. */
+        MIGRATION_ANSWER(41);
 
         private final byte code;
 

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The functions must depend only on their arguments. They run on the leader, and each replica tries them on a few
  * rows when it opens its state. If one throws on the leader, the migration stops until a corrected build leads. Rows
- * that are already converted stay, unless that build names other tables in its steps.
+ * that are already converted stay, unless that build has other steps, cannot read those rows, or computes other index
+ * entries for them. In these cases, the migration starts over.
  *
  * <p>After a function has thrown, the leader tries again, with pauses that grow from 1 s to 30 s.
  */

@@ -17,7 +17,9 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ final class OpenTables {
     private final IndexedBatch batch;
     private final Manifest manifest;
     private final IndexPlan plan;
+    private final Map<Integer, MigrationCheck> checks = new HashMap<>();
     private Indexes indexes;
     private @Nullable RunningMigration migration;
 
@@ -138,13 +141,26 @@ final class OpenTables {
 
     MigratingState.Part planPart(int to, int rowsMax) {
         try {
-            return new PartBuilder(database, batch, to, steps(to), rowsMax).build(migration);
+            return check(to).plan(migration, rowsMax);
         } finally {
             database.requireIntact();
         }
     }
 
-    void applyPart(Bytes changes, ShadowRows.Digest digest) {
+    boolean checkProgress(int to) {
+        return check(to).checkProgress(migration);
+    }
+
+    void checkLastPart(int to, Bytes changes) {
+        check(to).checkPart(migration, changes);
+    }
+
+    private MigrationCheck check(int to) {
+        return checks.computeIfAbsent(to, key -> new MigrationCheck(database, batch, to, steps(to)));
+    }
+
+    void applyPart(int to, Bytes changes, ShadowRows.Digest digest) {
+        check(to).beforePart(migration, changes);
         RunningMigration before = migration;
         migration = RunningMigration.apply(migration, database, batch, changes, digest);
         hasMigrated = migration == null;
@@ -168,6 +184,7 @@ final class OpenTables {
         indexes = new Indexes(plan, raised, database, batch);
         if (hasMigrated) {
             hasMigrated = false;
+            checks.clear();
             manifest.require(raised);
             indexes.requireUsable(batch);
         }
@@ -188,6 +205,7 @@ final class OpenTables {
     /** Replaces all rows by those of a stream with this version. */
     void restore(InputStream in, int ofStream, Import application) throws IOException {
         RunningMigration.discard(database, batch);
+        checks.clear();
         InputStream stream = in.markSupported() ? in : new BufferedInputStream(in);
         deleteAllRows();
         indexes = new Indexes(plan, ofStream, database, batch);

@@ -9,6 +9,7 @@ import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import io.consenso.storage.rocksdb.state.DerivedRows.PassKey;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,8 +37,7 @@ final class PartBuilder {
     private final int rowsMax;
     private final Fields out = new Fields();
 
-    /** The rows that this part has for each source key. */
-    private final Map<PassKey, List<Row>> added = new HashMap<>();
+    private DerivedRows result;
 
     /** The source of each key that a pass without duplicates has derived in this part. */
     private final Map<PassKey, byte[]> claimed = new HashMap<>();
@@ -47,18 +47,13 @@ final class PartBuilder {
 
     private int rows;
 
-    private record PassKey(int pass, Bytes key) {
-        PassKey(int pass, byte[] key) {
-            this(pass, Bytes.wrap(key));
-        }
-    }
-
     PartBuilder(StateDatabase database, IndexedBatch batch, int version, List<MigrationStep> steps, int rowsMax) {
         this.database = database;
         this.batch = batch;
         this.rowsMax = rowsMax;
         layout = MigrationLayout.of(version, steps);
         passes = steps.stream().filter(step -> step.source() != null).toList();
+        result = new DerivedRows(passes, null);
     }
 
     MigratingState.Part build(@Nullable RunningMigration running) {
@@ -67,6 +62,7 @@ final class PartBuilder {
         if (running != null && running.layout().equals(layout)) {
             cursor = running.copyOfCursor();
             continued = running;
+            result = new DerivedRows(passes, running);
             hasRoom = addDirty(running.dirtyKeys().iterator(), cursor) && addSweeps(running, cursor);
         } else {
             cursor = begin();
@@ -80,6 +76,12 @@ final class PartBuilder {
         }
         long rowsLeft = hasRoom ? 0 : cursor.dirty + Math.max(1, cursor.unread);
         return new MigratingState.Part(Bytes.wrap(out.toArray()), rows, rowsLeft);
+    }
+
+    /** Returns a part that only discards the work so far. */
+    MigratingState.Part buildEmptyStart() {
+        long rowsLeft = Math.max(1, begin().unread);
+        return new MigratingState.Part(Bytes.wrap(out.toArray()), 0, rowsLeft);
     }
 
     private MigrationCursor begin() {
@@ -113,7 +115,7 @@ final class PartBuilder {
             RunningMigration.DirtyKey dirty = keys.next();
             byte[] value = sourceValue(dirty.pass(), dirty.key());
             Fields record = new Fields().number(RunningMigration.DIRTY_ROW).number(dirty.pass());
-            if (!tryAdd(record, dirty.pass(), dirty.key(), () -> derive(dirty.pass(), dirty.key(), value))) {
+            if (!tryAdd(record, dirty.pass(), dirty.key(), () -> result.derive(dirty.pass(), dirty.key(), value))) {
                 return false;
             }
             cursor.dirty--;
@@ -131,7 +133,7 @@ final class PartBuilder {
                 byte[] key = keys.next();
                 Fields record = new Fields().number(RunningMigration.SWEPT_ROW).number(sweep.number());
                 // If a later command has written the key again, it was dirty, and has its new rows by now.
-                List<Row> kept = sourceValue(sweep.pass(), key) == null ? List.of() : derivedRows(sweep.pass(), key);
+                List<Row> kept = sourceValue(sweep.pass(), key) == null ? List.of() : result.of(sweep.pass(), key);
                 if (!tryAdd(record, sweep.pass(), key, () -> kept)) {
                     return false;
                 }
@@ -158,7 +160,11 @@ final class PartBuilder {
         while (unread.hasNext()) {
             Map.Entry<byte[], byte[]> row = unread.next();
             Fields record = new Fields().number(RunningMigration.READ_ROW);
-            if (!tryAdd(record, cursor.pass, row.getKey(), () -> derive(cursor.pass, row.getKey(), row.getValue()))) {
+            if (!tryAdd(
+                    record,
+                    cursor.pass,
+                    row.getKey(),
+                    () -> result.derive(cursor.pass, row.getKey(), row.getValue()))) {
                 return false;
             }
             cursor.afterRow(row.getKey());
@@ -166,34 +172,6 @@ final class PartBuilder {
         out.number(RunningMigration.END_OF_PASS);
         cursor.afterPass();
         return true;
-    }
-
-    /**
-     * An index of a replaced table takes the rows that the migration has for that table. Running the function again could
-     * give other rows, for example in a corrected build.
-     */
-    private List<Row> derive(int pass, byte[] key, byte @Nullable [] value) {
-        if (value == null) {
-            return List.of();
-        }
-        MigrationStep step = passes.get(pass);
-        TableIndex<?, ?, ?> index = step.filledIndex();
-        for (int writer = 0; index != null && writer < pass; writer++) {
-            if (passes.get(writer).target().name().equals(index.table().name())) {
-                return derivedRows(writer, key).stream()
-                        .flatMap(row -> step.derive(row.key, Objects.requireNonNull(row.value)).stream())
-                        .toList();
-            }
-        }
-        return step.derive(key, value);
-    }
-
-    /** Returns the rows that a source key has after the records so far. */
-    private List<Row> derivedRows(int pass, byte[] key) {
-        List<Row> inThisPart = added.get(new PassKey(pass, key));
-        return inThisPart != null
-                ? inThisPart
-                : Objects.requireNonNull(continued).shadow(pass).rowsOf(key);
     }
 
     private boolean tryAdd(Fields record, int pass, byte[] key, Supplier<List<Row>> derivation) {
@@ -210,7 +188,7 @@ final class PartBuilder {
             return false;
         }
         out.raw(record.toArray());
-        added.put(new PassKey(pass, key), derived);
+        result.add(pass, key, derived);
         rows++;
         return true;
     }
@@ -231,15 +209,19 @@ final class PartBuilder {
         for (byte[] other :
                 Stream.concat(Stream.ofNullable(inThisPart), earlier).toList()) {
             if (!Arrays.equals(other, key) && stillClaims(pass, other, row)) {
-                throw new IllegalStateException(step + " derives the same key from the rows " + step.describe(other)
-                        + " and " + step.describe(key) + "; change or delete one of them");
+                String problem = step + " derives the same key from the rows " + step.describe(other) + " and "
+                        + step.describe(key) + "; change or delete one of them";
+                throw Stream.of(other, key)
+                                .anyMatch(source -> result.isOutdated(pass, source, sourceValue(pass, source)))
+                        ? new DerivedRows.MismatchException(problem, null)
+                        : new IllegalStateException(problem);
             }
         }
     }
 
     /** An earlier claim does not count if a command has changed its row since. That row is checked when its turn comes. */
     private boolean stillClaims(int pass, byte[] source, Row row) {
-        List<Row> inThisPart = added.get(new PassKey(pass, source));
+        List<Row> inThisPart = result.inPart(pass, source);
         if (inThisPart != null) {
             return inThisPart.contains(row);
         }

@@ -447,8 +447,18 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         }
 
         @Override
+        public boolean checkProgress(int to) {
+            return state().checkProgress(to);
+        }
+
+        @Override
+        public void checkLastPart(int to, Bytes changes) {
+            state().checkLastPart(to, changes);
+        }
+
+        @Override
         public void applyPart(int to, Bytes changes) {
-            state().applyPart(changes, effects()::digestRow);
+            state().applyPart(to, changes, effects()::digestRow);
         }
     }
 }

@@ -161,7 +161,7 @@ final class RunningMigration {
         return shadows.get(pass);
     }
 
-    private static List<Row> readRows(ByteBuffer in) {
+    static List<Row> readRows(ByteBuffer in) {
         List<Row> rows = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {
             rows.add(new Row(Fields.readBytes(in), Fields.readBytes(in)));
@@ -240,7 +240,7 @@ final class RunningMigration {
                 sweep.keys().writeTo(fields).toArray());
     }
 
-    private Sweep findSweep(long number) {
+    Sweep findSweep(long number) {
         byte[] stored = batch.get(ColumnFamilies.WORK, numbered(SWEEPS, number));
         if (stored == null) {
             throw new IllegalArgumentException("the part sweeps a range that no command has deleted");

@@ -29,6 +29,16 @@ record SurroundedMigration(MigratingState state, SurroundedState<?> owner) imple
     }
 
     @Override
+    public boolean checkProgress(int version) {
+        return owner.call(() -> state.checkProgress(version));
+    }
+
+    @Override
+    public void checkLastPart(int version, Bytes changes) {
+        owner.run(() -> state.checkLastPart(version, changes));
+    }
+
+    @Override
     public void applyPart(int version, Bytes changes) {
         owner.run(() -> state.applyPart(version, changes));
     }

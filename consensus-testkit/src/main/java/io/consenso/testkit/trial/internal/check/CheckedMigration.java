@@ -25,6 +25,16 @@ record CheckedMigration(MigratingState state, Consumer<Runnable> step) implement
     }
 
     @Override
+    public boolean checkProgress(int version) {
+        return state.checkProgress(version);
+    }
+
+    @Override
+    public void checkLastPart(int version, Bytes changes) {
+        state.checkLastPart(version, changes);
+    }
+
+    @Override
     public void applyPart(int version, Bytes changes) {
         step.accept(() -> state.applyPart(version, changes));
     }

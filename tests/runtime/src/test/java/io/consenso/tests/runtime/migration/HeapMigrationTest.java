@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
+import io.consenso.MigratingState;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.ReplicatedState.Snapshot;
+import io.consenso.StateMachine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.forwarding.ForwardingState;
 import io.consenso.testkit.engine.ForwardingEngine;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,71 @@ class HeapMigrationTest extends MigrationContract {
         style = Primary::new;
         theMigrationSurvivesCrashesFailOversAndSnapshots();
         theMigrationEndsUnderOverload();
+    }
+
+    @Test
+    void aFollowerThatObjectsStopsTheMigrationOnAllMembers() {
+        style = Objecting::new;
+        startOld(3, 1);
+        PeerId leader = upgrade(2);
+        PeerId follower = others(leader).get(0);
+        ((Objecting) cluster.machine(follower)).objects = true;
+
+        loadUntil(
+                leader,
+                1,
+                () -> cluster.peers().stream().allMatch(peer -> problem(peer).isPresent()));
+        assertThat(problem(leader).orElseThrow()).contains("the build of " + follower, "unreadable");
+        assertJobs(1);
+
+        restartAs(follower, 2);
+        loadUntil(leader, 1, () -> version(leader) == 2);
+        assertJobs(2);
+    }
+
+    private static final class Objecting extends Styled implements StateMachine, MigratingState {
+        boolean objects;
+
+        Objecting(HeapJobs jobs) {
+            super(jobs);
+        }
+
+        @Override
+        public <T> Optional<T> feature(Class<T> type) {
+            return StateMachine.super.feature(type);
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            return jobs.apply(command);
+        }
+
+        @Override
+        public Set<Integer> migrationVersions() {
+            return jobs.migrationVersions();
+        }
+
+        @Override
+        public void migrationBegan(int version) {
+            jobs.migrationBegan(version);
+        }
+
+        @Override
+        public Part planPart(int version, int rowsMax) {
+            return jobs.planPart(version, rowsMax);
+        }
+
+        @Override
+        public void applyPart(int version, Bytes changes) {
+            jobs.applyPart(version, changes);
+        }
+
+        @Override
+        public void checkLastPart(int version, Bytes changes) {
+            if (objects) {
+                throw new IllegalArgumentException("unreadable");
+            }
+        }
     }
 
     /** Here, that entry is a copy of the part. */
