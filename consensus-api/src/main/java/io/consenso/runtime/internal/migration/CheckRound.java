@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  * Answers are never stored, because a member may return with another build. Loop lane only.
  */
 final class CheckRound {
+    private static final long SLOW_NANOS = Duration.ofMillis(40).toNanos();
     private static final long REPEAT_NANOS = Duration.ofMillis(250).toNanos();
     private static final long TIMEOUT_NANOS_MIN = Duration.ofSeconds(1).toNanos();
 
@@ -91,6 +92,11 @@ final class CheckRound {
             }
         });
         return undecided;
+    }
+
+    /** Returns whether answers are missing for longer than commands should usually wait. */
+    boolean isSlow(long nowNanos) {
+        return nowNanos - startNanos >= SLOW_NANOS && !undecided().isEmpty();
     }
 
     boolean isOver(long nowNanos) {

@@ -37,9 +37,9 @@ import org.slf4j.Logger;
  * planned. So the leader holds commands back, waits until its log is applied, plans the part, and proposes it. Loop lane
  * only.
  *
- * <p>The last part needs two {@linkplain CheckRound rounds} of consent. The first covers the earlier parts and may take long,
- * so commands go on. The second covers the last part itself, so commands wait. After a stop, the members may run different
- * builds, and all must answer. Otherwise a member that is down does not keep the group from its new version.
+ * <p>The last part needs a {@linkplain CheckRound round} of consent, for which commands wait. If a member is slow to answer,
+ * commands go on during a round about the earlier parts, and the last part is planned again afterwards. After a stop, the
+ * members may run different builds, and all must answer. Otherwise a member that is down is left out.
  */
 public final class MigrationTurn extends LoopTask {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.loop.MigrationTurn");
@@ -62,7 +62,7 @@ public final class MigrationTurn extends LoopTask {
     private Optional<String> failure = Optional.empty();
     private @Nullable CheckRound round;
 
-    /** The members that were silent in the first round. Null until such a round has succeeded. */
+    /** The members that were silent in the previous round. Null unless that round has succeeded. */
     private @Nullable Set<PeerId> silent;
 
     /** Whether the failure comes from a round, so that further parts do not disprove it. */
@@ -185,13 +185,15 @@ public final class MigrationTurn extends LoopTask {
             enter(round == null ? Stage.DRAINING : Stage.COMMANDS);
         } else if (!needsConsent(part)) {
             propose(part);
-        } else if (silent == null) {
+        } else if (silent == null
+                && round != null
+                && round.isSlow(context.host().nanoTime())) {
             enter(Stage.CHECKING);
             round = new CheckRound(loop, part, false, Set.of());
             ask(round);
         } else {
             if (round == null) {
-                round = new CheckRound(loop, part, true, silent);
+                round = new CheckRound(loop, part, true, silent == null ? Set.of() : silent);
             }
             if (haveMembersAgreed()) {
                 propose(part);
