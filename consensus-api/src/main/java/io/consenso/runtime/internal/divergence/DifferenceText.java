@@ -10,13 +10,16 @@ import io.consenso.runtime.internal.divergence.SealReader.SealedCall;
 import io.consenso.spi.MalformedFrameException;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Describes the first call of an entry whose outcome on this replica is not the sealed one. */
 final class DifferenceText {
     private static final int TEXT_BYTES_MAX = 160;
     private static final int HEX_BYTES_MAX = 32;
+    private static final Pattern WORDS = Pattern.compile("[\\p{L}\\p{Print}]{3,}");
 
     private DifferenceText() {}
 
@@ -79,9 +82,20 @@ final class DifferenceText {
                 "the timer " + name
                         + (value == null ? "" : " at " + effect.key().toLong()) + shown;
             case LEASE -> "the lease timer " + name + " of " + effect.key().toLong() + " ms" + shown;
-            case ROW -> "the row " + show(effect.key()) + " of " + name + shown;
+            case ROW -> "the row " + showKey(effect.key()) + " of " + name + shown;
             case CHANGES -> "a value for Effects.digest";
         };
+    }
+
+    /** Adds the words in a binary key, such as that of an index, which mixes text with numbers and separators. */
+    static String showKey(Bytes key) {
+        String shown = show(key);
+        List<String> words = WORDS.matcher(
+                        key.slice(0, Math.min(key.length(), TEXT_BYTES_MAX)).toUtf8())
+                .results()
+                .map(word -> "'" + word.group() + "'")
+                .toList();
+        return shown.startsWith("'") || words.isEmpty() ? shown : shown + " (with " + String.join(", ", words) + ")";
     }
 
     /** Shows text as text, eight other bytes as a number, and the rest in hexadecimal. */

@@ -27,9 +27,12 @@ final class DivergenceHandler {
 
     private static final String GO_BACK = "go back to the former build and keep the data";
     private static final String GO_BACK_OR_REBUILD = "if this is a new build, " + GO_BACK
-            + "; otherwise start it with an empty directory, and replace its storage to rebuild it";
+            + "; if the others run a new build, take them back, because this may be the only correct copy; otherwise"
+            + " move its data aside and keep it, start it with an empty directory,"
+            + " and replace its storage to rebuild it";
     private static final String DECIDE = "if one is a new build, " + GO_BACK
-            + "; otherwise compare them with local queries, keep the right one, and rebuild the others";
+            + "; otherwise compare them with local queries, keep the right one, and rebuild the others,"
+            + " but keep their directories";
     private static final String NO_ROW = "; a check names no row, so keep the directory to find the cause";
     private static final String REPLAY_ADVICE = "; start the build that has acknowledged it, with the same data."
             + " If this is that build, its state machine is not deterministic, or its snapshot is wrong";
