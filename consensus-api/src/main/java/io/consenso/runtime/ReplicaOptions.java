@@ -602,7 +602,8 @@ public final class ReplicaOptions {
         /**
          * Sets whether this replica halts if a majority has other results than it has. By default, it does if the state
          * machine is typed, lies on disk, or has views or effects. It also halts if its log gives other outcomes after a
-         * start than the acknowledged ones. With false, it only reports all differences.
+         * start than the acknowledged ones. With false, it only reports all differences, and replaces a state that
+         * differs with the leader's before the version of the application rises.
          *
          * <p>By default, a plain state machine only reports replies that differ, unless it has migrations or an admission
          * codec, or {@link #replyAfterSeal} is set to either value. It halts if a command of its log is rejected after a start

@@ -155,6 +155,11 @@ public final class DivergenceGuard {
                         .or(() -> Optional.ofNullable(now.openMismatch()).map(Mismatch::text));
     }
 
+    /** Returns whether the options accept no difference at all. */
+    public boolean isStrict() {
+        return tolerance == Tolerance.NONE;
+    }
+
     Tolerance tolerance() {
         return tolerance;
     }

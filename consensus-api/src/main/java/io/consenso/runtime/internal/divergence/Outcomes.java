@@ -190,6 +190,15 @@ public final class Outcomes implements StatePart {
     public void onVersion(Entry entry, Version before, Version raised) {
         // Builds of the application may have given different replies while they were mixed.
         boolean isNewBuild = raised.application() > before.application();
+        Mismatch known = guard.mismatch();
+        if (isNewBuild && known != null && guard.acceptsDifferences()) {
+            LOG.warn(
+                    "{}: the comparison begins anew with version {}, and no longer reports that {}. Run consenso check to"
+                            + " find out whether the states differ",
+                    context.name(),
+                    raised.application(),
+                    known.text());
+        }
         isFirstEntry = !Format.DIGESTS.isPartOf(before);
         // A seal must not cover the digest of version 3, in which the order of writes counts.
         hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);

@@ -102,11 +102,11 @@ public final class RunningDigest {
         return lastIndex;
     }
 
-    synchronized @Nullable DigestSample last() {
+    public synchronized @Nullable DigestSample last() {
         return count == 0 ? null : new DigestSample(lastIndex, ring[slot(lastIndex)]);
     }
 
-    synchronized OptionalInt at(long index) {
+    public synchronized OptionalInt at(long index) {
         return index > lastIndex || index <= lastIndex - count
                 ? OptionalInt.empty()
                 : OptionalInt.of(ring[slot(index)]);

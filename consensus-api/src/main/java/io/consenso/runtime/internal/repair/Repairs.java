@@ -41,6 +41,7 @@ public final class Repairs<M> extends LoopTask {
     private final Snapshots snapshots;
     private final StoredDamage damage;
     private final SnapshotSupplier supplier;
+    private final StateReplacement replacement;
     private final Holds.Hold hold;
     private volatile @Nullable Repair<M> repair;
 
@@ -52,15 +53,20 @@ public final class Repairs<M> extends LoopTask {
         apply = loop.apply();
         damage = new StoredDamage(loop.context(), loop.setup(), log, snapshots.store());
         supplier = new SnapshotSupplier(loop.context(), loop.setup(), loop.frames(), log, apply, snapshots.demand());
+        replacement = new StateReplacement(loop, snapshots, damage);
         hold = loop.holds().create("the repair of damaged data", Holds.Scope.APPLYING);
         apply.onUnreadableEntry(this::reportUnreadable);
         snapshots.onStateDamaged(this::onStateDamaged);
         snapshots.onRepairFrames(this::onNeed, this::onAnswer);
     }
 
-    /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
+    /** Returns why the replica replaces its data, while it does so. Any thread. */
     public Optional<String> describe() {
-        return Optional.ofNullable(repair).map(Repair::describe);
+        return Optional.ofNullable(repair).map(Repair::describe).or(replacement::describe);
+    }
+
+    StateReplacement replacement() {
+        return replacement;
     }
 
     /** Throws if the storage has damage that cannot be repaired. */
@@ -191,6 +197,8 @@ public final class Repairs<M> extends LoopTask {
         Repair<M> running = repair;
         if (running != null) {
             running.onAnswer(from, answer);
+        } else {
+            replacement.onAnswer(from, answer);
         }
     }
 }

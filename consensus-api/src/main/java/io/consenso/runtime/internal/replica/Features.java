@@ -27,6 +27,7 @@ import io.consenso.runtime.internal.migration.MigrationTurn;
 import io.consenso.runtime.internal.migration.Migrations;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.quiescence.Pacing;
+import io.consenso.runtime.internal.repair.Convergence;
 import io.consenso.runtime.internal.repair.Repairs;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.Snapshots;
@@ -117,6 +118,8 @@ final class Features {
 
     private List<LoopTask> tasks(OldestVersion oldest, Pacing pacing) {
         var migrationCheck = new MemberCheck(loop, migrations);
+        Convergence convergence = new Convergence(loop, digests, snapshots.demand(), repairs);
+        versions.prepareWith(convergence::prepare);
         return List.of(
                 bootstrap,
                 new RemovalNotices(loop),
@@ -131,6 +134,7 @@ final class Features {
                 effects.timers(),
                 new ConsumerProposals(loop, effects.consumers(), space),
                 repairs,
+                convergence,
                 new MigrationTurn(loop, migrations, migrationCheck),
                 migrationCheck,
                 new IdleSeal(loop, digests.outcomes().seals()),

@@ -18,6 +18,7 @@ import io.consenso.runtime.proto.SnapshotNeed;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.spi.MalformedFrameException;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Fetches the snapshot that the engine needs, and passes on the frames about snapshots, within the memory of the inbox. */
 final class SnapshotExchange extends LoopTask {
@@ -27,6 +28,8 @@ final class SnapshotExchange extends LoopTask {
     private final Inbox inbox;
     private Snapshots.Receiver<SnapshotNeed> repairNeeds = (from, need) -> {};
     private Snapshots.Receiver<SnapshotChunk> repairAnswers = (from, answer) -> {};
+    private Optional<Progress.Fetch> requested = Optional.empty();
+    private Consumer<Progress.Fetch> requestFailed = fetch -> {};
 
     SnapshotExchange(ReplicaLoop<?> loop, Snapshots snapshots, Compaction compaction, DigestComparison digests) {
         super(loop);
@@ -41,15 +44,31 @@ final class SnapshotExchange extends LoopTask {
         repairAnswers = answers;
     }
 
+    void fetch(Optional<Progress.Fetch> fetch, Consumer<Progress.Fetch> onFailed) {
+        requested = fetch;
+        requestFailed = onFailed;
+        activate();
+        want(loop.progress());
+    }
+
+    void fetchFailed(Progress.Fetch fetch) {
+        requestFailed.accept(fetch);
+        loop.engine().fetchFailed(fetch);
+    }
+
     @Override
     protected State state() {
-        return loop.progress().fetch().isPresent() ? State.BUSY : State.IDLE;
+        return loop.progress().fetch().isPresent() || requested.isPresent() ? State.BUSY : State.IDLE;
     }
 
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
+        want(progress);
+    }
+
+    private void want(Progress progress) {
         boolean isFull = loop.context().node().log().space().isFull();
-        snapshots.transfer().want(isFull ? Optional.empty() : progress.fetch());
+        snapshots.transfer().want(isFull ? Optional.empty() : progress.fetch().or(() -> requested));
     }
 
     @Override

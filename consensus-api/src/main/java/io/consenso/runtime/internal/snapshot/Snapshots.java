@@ -162,6 +162,11 @@ public final class Snapshots {
         }
     }
 
+    /** Sets the snapshot to fetch and restore while the engine needs none. Empty cancels it. Loop lane. */
+    public void fetch(Optional<Progress.Fetch> fetch, Consumer<Progress.Fetch> onFailed) {
+        exchange.fetch(fetch, onFailed);
+    }
+
     /** Starts the work in the background. */
     public void start() {
         fileCheck.ifPresent(FileCheck::start);
@@ -246,7 +251,7 @@ public final class Snapshots {
     }
 
     private void onFetchFailed(Progress.Fetch fetch) {
-        exchange.submit(() -> loop.engine().fetchFailed(fetch));
+        exchange.submit(() -> exchange.fetchFailed(fetch));
     }
 
     /** Ends the lanes, and fails the checkpoints. Call it after the apply lane has ended. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -43,6 +44,7 @@ public final class VersionAgreement {
     private Version proposed = Version.FIRST;
 
     private boolean isRefused;
+    private Predicate<Version> preparation = raised -> true;
 
     /** The flags in the last frame of each peer's engine, if the build with the reported version has sent one. */
     private final Map<PeerId, Integer> flags = new HashMap<>();
@@ -71,6 +73,11 @@ public final class VersionAgreement {
         if (isFounding) {
             ofFounders.put(peer, version);
         }
+    }
+
+    /** Sets the last step before a version is proposed. It is repeated until it returns true. */
+    public void prepareWith(Predicate<Version> step) {
+        preparation = step;
     }
 
     /** Forgets the reports from the founding. */
@@ -177,6 +184,10 @@ public final class VersionAgreement {
                 && !others.stream()
                         .allMatch(peer -> Format.SEALS.isPartOf(group) ? isFit(peer) : flags.containsKey(peer));
         if (reached.includes(common) || awaitsReplay) {
+            return Optional.empty();
+        }
+        if (!preparation.test(common)) {
+            awaitsReplay = true;
             return Optional.empty();
         }
         proposed = proposed.union(common);

@@ -102,7 +102,9 @@ public record Envelope(
         /** The leader asks whether the receiver can use the result of a migration. */
         MIGRATION_QUESTION(40),
         /** The reply to MIGRATION_QUESTION. */
-        MIGRATION_ANSWER(41);
+        MIGRATION_ANSWER(41),
+        /** The leader asks a member to take its state before the version rises, or the member confirms that. */
+        CONVERGENCE(45);
 
         private final byte code;
 
