@@ -33,6 +33,8 @@ final class DivergenceHandler {
     private static final String DECIDE = "if one is a new build, " + GO_BACK
             + "; otherwise compare them with local queries, keep the right one, and rebuild the others,"
             + " but keep their directories";
+    private static final String ACCEPTED = "haltOnDivergence(false) accepts that, so keep the data;"
+            + " to give all members the state of the leader, complete a rollout with a higher version";
     private static final String NO_ROW = "; a check names no row, so keep the directory to find the cause";
     private static final String REPLAY_ADVICE = "; start the build that has acknowledged it, with the same data."
             + " If this is that build, its state machine is not deterministic, or its snapshot is wrong";
@@ -140,12 +142,13 @@ final class DivergenceHandler {
                 .findFirst()
                 .map(text -> ": " + text)
                 .orElse(shown.isOfState() ? NO_ROW : "");
+        boolean isAccepted = guard.tolerance() == DivergenceGuard.Tolerance.ALL && !shown.isOfState();
         String advice = switch (vote.state()) {
             case OUTVOTED -> GO_BACK_OR_REBUILD;
             case UNDECIDED -> DECIDE;
             default -> "this build differs from the older one, so " + GO_BACK;
         };
-        return Optional.of(shown + difference + "; " + advice);
+        return Optional.of(shown + difference + "; " + (isAccepted ? ACCEPTED : advice));
     }
 
     private void publish(Decision decision) {

@@ -88,6 +88,19 @@ class ConvergenceTest extends BuildsTest {
         convergeAndReplaceADisk();
     }
 
+    @Test
+    void theOptionCanBeRemovedRightAfterTheRise() {
+        begin(3);
+        PeerId leader = rollOutWithCommands();
+        long balance = cluster.machine(leader).balance;
+        simulation.network().unfilter();
+        runUntil(() -> cluster.status(leader).version().application() == 2);
+        options.haltOnDivergence(true);
+        restart(cluster.peers(), Build.ADDS_36, 2);
+
+        assertAllServe(balance);
+    }
+
     /** Gives each member another state, holds the convergence back, and returns the leader. */
     private PeerId rollOutWithCommands() {
         options.haltOnDivergence(false);

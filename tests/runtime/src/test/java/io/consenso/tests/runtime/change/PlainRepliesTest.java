@@ -62,6 +62,23 @@ class PlainRepliesTest extends ReplicaTest {
                 });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theVersionRisesAndOnlyTheExplicitOptionReplacesStates(boolean isExplicit) {
+        startDiffering(3);
+        if (isExplicit) {
+            options.haltOnDivergence(false);
+        }
+        options.version(2);
+        restartAll();
+
+        assertAllServe();
+        for (PeerId peer : cluster.peers()) {
+            assertThat(cluster.status(peer).version().application()).isEqualTo(2);
+            assertThat(cluster.status(peer).snapshotIndex() > 0).isEqualTo(isExplicit);
+        }
+    }
+
     @Test
     void allReportTheDifferenceStayReadyAndGiveABackup() {
         options.servesClients(true);
