@@ -50,6 +50,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
             @Nullable Long snapshot,
             String health,
             List<Divergences.Report> divergences,
+            List<String> overruledReplies,
             @Nullable String advice,
             @Nullable Integer toleratedFailures,
             @Nullable String migration,
@@ -100,6 +101,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                     details.divergences().stream()
                             .map(found -> Divergences.Report.of(found, status.id()))
                             .toList(),
+                    details.overruledReplies(),
                     details.advice().orElse(null),
                     details.toleratedFailures().stream().boxed().findAny().orElse(null),
                     details.migration().map(MigrationStatus::toString).orElse(null),
@@ -113,7 +115,19 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
 
         static Row silent(PeerId id) {
             return new Row(
-                    id.value(), "unknown", null, null, null, null, SILENT, List.of(), null, null, null, List.of());
+                    id.value(),
+                    "unknown",
+                    null,
+                    null,
+                    null,
+                    null,
+                    SILENT,
+                    List.of(),
+                    List.of(),
+                    null,
+                    null,
+                    null,
+                    List.of());
         }
 
         boolean leads() {
@@ -242,12 +256,15 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
     }
 
     List<String> differences() {
-        return Divergences.merge(members.stream()
-                        .flatMap(row -> row.divergences().stream())
-                        .toList())
-                .stream()
-                .map(Divergences.Report::sentence)
-                .toList();
+        Stream<String> overruled = members.stream()
+                .flatMap(row -> row.overruledReplies().stream().map(line -> "Overruled on " + row.id() + ": " + line));
+        Stream<String> found =
+                Divergences.merge(members.stream()
+                                .flatMap(row -> row.divergences().stream())
+                                .toList())
+                        .stream()
+                        .map(Divergences.Report::sentence);
+        return Stream.concat(found, overruled).toList();
     }
 
     /** A deposed leader may not know that yet, so the lowest number counts. */

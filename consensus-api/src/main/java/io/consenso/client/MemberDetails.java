@@ -27,6 +27,7 @@ public final class MemberDetails {
     private final Optional<String> advice;
     private final OptionalInt toleratedFailures;
     private final List<Divergence> divergences;
+    private final List<String> overruledReplies;
     private final Optional<MigrationStatus> migration;
     private final List<ConsumerStatus> consumers;
 
@@ -46,6 +47,8 @@ public final class MemberDetails {
         advice = line(report.hasAdvice(), report.getAdvice());
         toleratedFailures =
                 report.hasToleratedFailures() ? OptionalInt.of(report.getToleratedFailures()) : OptionalInt.empty();
+        overruledReplies =
+                report.getOverruledRepliesList().stream().map(ForeignText::line).toList();
         divergences = report.getDivergencesList().stream()
                 .map(DivergenceCodec::decode)
                 .toList();
@@ -98,6 +101,11 @@ public final class MemberDetails {
     /** Returns the named consumers of the group, sorted by name. */
     public List<ConsumerStatus> consumers() {
         return consumers;
+    }
+
+    /** Returns the {@linkplain io.consenso.runtime.Replica#overruledReplies() overruled replies} of this member. */
+    public List<String> overruledReplies() {
+        return overruledReplies;
     }
 
     /** Returns the members that this one knows to differ from the group. */

@@ -412,6 +412,15 @@ public final class Replica implements GroupCalls, AutoCloseable {
         return running.position();
     }
 
+    /**
+     * Describes the replies that this replica gave from a state that a majority or an older build has contradicted since.
+     * Each line names a log entry, the caller and the reply, in words for an operator. The list has at most ten lines. It
+     * outlasts a halt and a restart, and is cleared a week after its last line was added.
+     */
+    public List<String> overruledReplies() {
+        return running.overruledReplies();
+    }
+
     /** Returns the members that this replica knows to differ from the group, itself included. */
     public List<Divergence> divergences() {
         return running.divergences();

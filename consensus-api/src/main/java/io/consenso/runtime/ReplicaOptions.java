@@ -619,7 +619,10 @@ public final class ReplicaOptions {
          * compute another one, even if all members crash just after the reply. A command takes two rounds instead of one.
          * Set it on all members. It has no effect below library version 4. Default: false.
          *
-         * <p>Rejections wait too, and a slow state machine on the leader delays all replies. With
+         * <p>From library version 5 on, the reply also waits until a majority of the voters with a state has computed the
+         * same outcome, including an older build if one is running. A witness stands in for a voter that is down.
+         *
+         * <p>Rejections wait too, and a slow state machine on the leader or on a majority delays all replies. With
          * {@code haltOnDivergence(false)}, a reply is also given if the log has another outcome.
          */
         public Builder replyAfterSeal(boolean waits) {

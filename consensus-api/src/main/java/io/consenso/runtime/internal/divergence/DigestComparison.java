@@ -35,6 +35,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
     private final Outcomes outcomes;
     private final DigestSamples samples;
     private LongPredicate isChecking = index -> false;
+    private Runnable beforeWrite = () -> {};
 
     /** Created at the first difference or check, so most replicas never have one. */
     private volatile @Nullable DivergenceSearch search;
@@ -50,9 +51,6 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
         outcomes = new Outcomes(loop, replay, this);
         Holds.Hold differs = loop.holds().create("a decision on replicas that differ", Holds.Scope.SERVING);
         outcomes.guard().onChange(() -> differs.set(!outcomes.guard().mayServe()));
-        if (context.options().replyAfterSeal()) {
-            apply.replyThrough(new HeldReplies(context, loop.requests(), outcomes, apply.lane(), apply::version));
-        }
         samples = new DigestSamples(outcomes.digest(), (peer, sample, isEqual) -> {
             if (!isEqual || search != null) {
                 search().compared(peer, sample, isEqual);
@@ -63,6 +61,11 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
     /** Returns the part of this feature on the apply lane. Any thread. */
     public Outcomes outcomes() {
         return outcomes;
+    }
+
+    /** Sets what runs after each vote and each round of samples, before the hard state is written. Call it before the start. */
+    public void onVerdicts(Runnable listener) {
+        beforeWrite = listener;
     }
 
     /** Sets what tells whether a check of the state at an index is still running. Call it before the start. */
@@ -95,6 +98,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
     @Override
     protected void beforeMessages(Ready<?> ready, long nowNanos) {
         samples.beginRoundIfDue(ready.progress().membership(), nowNanos);
+        beforeWrite.run();
     }
 
     /** Follows the beginning or the end of a mismatch with the seals. Any thread. */

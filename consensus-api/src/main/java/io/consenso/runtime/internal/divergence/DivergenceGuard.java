@@ -160,12 +160,21 @@ public final class DivergenceGuard {
         return tolerance == Tolerance.NONE;
     }
 
+    /** Returns whether a majority or an older build contradicts this replica, in more than the replies that may differ. */
+    public boolean isOverruled() {
+        return switch (decision().state()) {
+            case OUTVOTED, NEW_BUILD_OUTVOTED, NEW_BUILD_UNDECIDED, NEW_BUILD_UNOPPOSED, MIDDLE_BUILD ->
+                tolerance != Tolerance.REPLIES || !acceptsDifferences();
+            default -> false;
+        };
+    }
+
     Tolerance tolerance() {
         return tolerance;
     }
 
     /** Returns whether the replica goes on in spite of the differences that are known now. */
-    boolean acceptsDifferences() {
+    public boolean acceptsDifferences() {
         return answers.state() == DivergenceState.TOLERANT;
     }
 

@@ -98,7 +98,7 @@ public final class RunningDigest {
         return (int) index & (ring.length - 1);
     }
 
-    synchronized long lastIndex() {
+    public synchronized long lastIndex() {
         return lastIndex;
     }
 

@@ -110,6 +110,7 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
         replica.advice().ifPresent(report::setAdvice);
         replica.toleratedFailures().ifPresent(report::setToleratedFailures);
         replica.migration().map(MigrationCodec::encode).ifPresent(report::setMigration);
+        report.addAllOverruledReplies(replica.overruledReplies());
         replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));
         return ClientReply.newBuilder().setStatus(report);
     }

@@ -59,6 +59,8 @@ public interface ServedReplica {
 
     List<Divergence> divergences();
 
+    List<String> overruledReplies();
+
     /** Returns why the replica is not ready, if that is because it differs from others. */
     Optional<String> difference();
 

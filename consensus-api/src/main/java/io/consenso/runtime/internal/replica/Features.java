@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.effects.StateEffects;
 import io.consenso.runtime.internal.feed.ConsumerProposals;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.files.LiveDirectory;
+import io.consenso.runtime.internal.finality.OutcomeConfirmations;
 import io.consenso.runtime.internal.health.CatchUp;
 import io.consenso.runtime.internal.health.FailureTolerance;
 import io.consenso.runtime.internal.leadership.CommitWatch;
@@ -147,6 +148,7 @@ final class Features {
                 catchUp,
                 pacing,
                 tolerance,
+                OutcomeConfirmations.install(loop, digests),
                 digests);
     }
 

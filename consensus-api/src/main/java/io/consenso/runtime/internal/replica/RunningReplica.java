@@ -205,6 +205,13 @@ public final class RunningReplica implements ServedReplica {
     }
 
     @Override
+    public List<String> overruledReplies() {
+        return loop.log().stored().overruled().stream()
+                .map(reply -> reply.getText())
+                .toList();
+    }
+
+    @Override
     public List<Divergence> divergences() {
         return features.digests.known();
     }

@@ -104,7 +104,9 @@ public record Envelope(
         /** The reply to MIGRATION_QUESTION. */
         MIGRATION_ANSWER(41),
         /** The leader asks a member to take its state before the version rises, or the member confirms that. */
-        CONVERGENCE(45);
+        CONVERGENCE(45),
+        /** A question for the digest of the receiver at an entry, or the answer. */
+        OUTCOME(50);
 
         private final byte code;
 

@@ -174,7 +174,7 @@ final class Answers {
      * Answers this replica's proposals after a snapshot was restored. The skipped entries may have contained its
      * commands. The replies to them are in the restored session.
      */
-    void answerFrom(Sessions sessions) {
+    void answerFrom(Sessions sessions, long index) {
         long id = own.id();
         if (id == 0) {
             return;
@@ -185,7 +185,8 @@ final class Answers {
                             List<Reply> replies = session.replies();
                             long first = session.lastSequence() - replies.size() + 1;
                             proposals.answersLostBelow(first);
-                            proposals.answer(first, replies);
+                            gate.toProposals(index, first, replies);
+                            gate.entryEnded(index);
                         },
                         () -> {
                             if (own.expired(id)) {

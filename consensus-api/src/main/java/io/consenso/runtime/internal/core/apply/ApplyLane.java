@@ -401,7 +401,7 @@ public final class ApplyLane {
         }
         if (isFetched) {
             onNews.run();
-            answers.answerFrom(sessions);
+            answers.answerFrom(sessions, snapshot.index());
             replyExpiry.arm();
         }
     }

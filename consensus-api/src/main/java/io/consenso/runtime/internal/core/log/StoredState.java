@@ -14,6 +14,7 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Opponent;
+import io.consenso.runtime.proto.OverruledReply;
 import io.consenso.runtime.proto.Place;
 import io.consenso.runtime.proto.RecordStage;
 import io.consenso.runtime.proto.RuntimeState;
@@ -50,6 +51,7 @@ public final class StoredState {
 
     private Optional<Verdict> verdict;
     private List<Opponent> opponents;
+    private volatile List<OverruledReply> overruled;
     private long copiedAt;
     private String rival;
     private MemberKind kind;
@@ -88,6 +90,7 @@ public final class StoredState {
             place = state.hasPlace() ? Optional.of(state.getPlace()) : Optional.empty();
             verdict = state.hasVerdict() ? Optional.of(state.getVerdict()) : Optional.empty();
             opponents = state.getOpponentsList();
+            overruled = state.getOverruledList();
             copiedAt = state.getCopiedAt();
             rival = state.getRival();
         } catch (InvalidProtocolBufferException e) {
@@ -202,6 +205,17 @@ public final class StoredState {
     public void setOpponents(List<Opponent> standing) {
         changed |= !opponents.equals(standing);
         opponents = standing;
+    }
+
+    /** Returns the replies of this replica that were overruled. Any thread. */
+    public List<OverruledReply> overruled() {
+        return overruled;
+    }
+
+    /** Stored with the next write. */
+    public void setOverruled(List<OverruledReply> replies) {
+        overruled = List.copyOf(replies);
+        changed = true;
     }
 
     /** Returns the index of the snapshot that this replica has fetched last, or 0 once a check has confirmed its state. */
@@ -424,6 +438,7 @@ public final class StoredState {
         place.ifPresent(state::setPlace);
         verdict.ifPresent(state::setVerdict);
         state.addAllOpponents(opponents);
+        state.addAllOverruled(overruled);
         state.setCopiedAt(copiedAt);
         state.setRival(rival);
         counts.writeTo(state);

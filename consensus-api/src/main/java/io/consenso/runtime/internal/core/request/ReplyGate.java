@@ -15,7 +15,7 @@ public interface ReplyGate {
     /** Sends replies to a remote client. {@code results} has the other fields of the frame. */
     void toClient(PeerId client, List<Reply> replies, ClientResults.Builder results);
 
-    /** Follows the end of an entry with commands or a seal. */
+    /** Follows the end of an entry with commands or a seal, and the replies from a fetched snapshot. */
     default void entryEnded(long index) {}
 
     /** Call it before the proposals move to another session, which would apply unanswered ones again. */

@@ -469,6 +469,108 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false, false", "1, true, false", "2, false, false", "2, true, false", "1, false, true"})
+    void aNewBuildGivesNoReplyThatTheRollbackUndoes(int upgraded, boolean isRemote, boolean hasWitness) {
+        List<PeerId> faulty = rollOutFaultyBuild(upgraded, hasWitness);
+        CompletableFuture<Bytes> reply = isRemote ? openClient().apply("odd") : send(faulty.get(upgraded - 1), "odd");
+        run(4_000);
+        rollBack(faulty);
+
+        assertThat(reply.exceptionally(unknown -> Bytes.ofLong(1))
+                        .getNow(Bytes.ofLong(1))
+                        .toLong())
+                .isEqualTo(1);
+        assertThat(propose(faulty.get(0), "b")).isEqualTo(2);
+        assertThat(overruled(faulty.get(0))).isEmpty();
+
+        PeerId emptied = cluster.peer(2);
+        cluster.crash(emptied);
+        node(emptied).disk().wipe();
+        cluster.restart(emptied);
+        run(5_000);
+        cluster.await(cluster.replaceStorage(cluster.awaitLeader(SOON), emptied), SOON);
+        assertThat(propose(emptied, "c")).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void withoutTheOptionAnOverruledReplyIsListedAlsoAfterTheRollback(int upgraded) {
+        options.replyAfterSeal(false).haltOnDivergence(true);
+        List<PeerId> faulty = rollOutFaultyBuild(upgraded, false);
+        PeerId leader = faulty.get(0);
+        propose(leader, "a");
+        assertThat(propose(leader, "odd")).isGreaterThan(OTHER_STEP);
+        run(4_000);
+        List<String> listed = overruled(leader);
+        assertThat(listed).singleElement().asString().contains("1 reply to a local caller");
+        rollBack(faulty);
+
+        assertThat(last(leader)).isEqualTo(2);
+        assertThat(overruled(leader)).isEqualTo(listed);
+        others(leader).forEach(peer -> assertThat(overruled(peer)).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repliesContinueWhileTheLastOldBuildIsDown(boolean hasWitness) {
+        PeerId leader = rollOutFaultyBuild(hasWitness ? 1 : 2, hasWitness).get(0);
+        cluster.crash(cluster.peer(hasWitness ? 2 : 3));
+        propose(leader, "a");
+        run(3_000);
+        long start = simulation.now();
+
+        assertThat(propose(leader, "b")).isEqualTo(2);
+        assertThat(Duration.ofNanos(simulation.now() - start)).isLessThan(Duration.ofMillis(25));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aReplyWaitsForSlowFollowersFromVersionFiveOn(int library) {
+        options.libraryVersion(library);
+        PeerId leader = begin(3, 1);
+        onApply = (peer, command) -> node(peer).takes(Duration.ofMillis(peer.equals(leader) ? 0 : 300));
+        CompletableFuture<Bytes> reply = send(leader, "a");
+        run(200);
+
+        assertThat(reply.isDone()).isEqualTo(library == 4);
+        assertThat(cluster.await(reply, SOON).toLong()).isEqualTo(1);
+    }
+
+    /** Gives some of three members a build that differs in the command "odd". The first of them leads. */
+    private List<PeerId> rollOutFaultyBuild(int upgraded, boolean hasWitness) {
+        prepare(3, 1);
+        if (hasWitness) {
+            cluster.witnesses(cluster.peer(3));
+        }
+        cluster.start();
+        run(5_000);
+        List<PeerId> faulty = cluster.peers().subList(0, upgraded);
+        differs = (peer, command) -> faulty.contains(peer) && command.equals("odd");
+        cluster.options(options.version(2).build());
+        restart(faulty);
+        run(5_000);
+        PeerId leader = cluster.awaitLeader(SOON);
+        cluster.await(
+                node(leader)
+                        .call(() ->
+                                cluster.replica(leader).orElseThrow().admin().transferLeadership(faulty.get(0))),
+                SOON);
+        run(1_000);
+        return faulty;
+    }
+
+    private void rollBack(List<PeerId> faulty) {
+        differs = (peer, command) -> false;
+        cluster.options(options.version(1).build());
+        restart(faulty);
+        run(8_000);
+    }
+
+    private List<String> overruled(PeerId peer) {
+        return cluster.replica(peer).orElseThrow().overruledReplies();
+    }
+
     private PeerId begin(int size, long seed) {
         PeerId leader = start(size, seed);
         run(1_000);

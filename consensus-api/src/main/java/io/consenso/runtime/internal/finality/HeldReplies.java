@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.divergence;
+package io.consenso.runtime.internal.finality;
 
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
@@ -8,6 +8,7 @@ import io.consenso.Version;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.core.request.ReplyGate;
+import io.consenso.runtime.internal.divergence.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientResults;
@@ -20,10 +21,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Holds replies until the log confirms their outcomes; see {@code ReplicaOptions.Builder.replyAfterSeal}. Their commands
+ * Holds replies until the log and a majority confirm their outcomes; see {@code ReplicaOptions.Builder.replyAfterSeal}. Their commands
  * stay unanswered meanwhile, so they fail as any other at the deadline, at a halt and on close. Apply lane only.
  *
- * <p>With {@code replyAfterSeal}, a reply waits for a committed seal that matches, or comes from a restored snapshot.
+ * <p>With {@code replyAfterSeal}, a reply waits for a committed seal that matches or a restored snapshot, and for
+ * the {@link OutcomeQuorum}.
  *
  * <p>A replica holds at most 16 MiB of replies, or one longer reply, and drops the oldest first. A local command then
  * fails with {@code OutcomeUnknown}, and a remote client asks again.
@@ -40,6 +42,7 @@ final class HeldReplies implements ReplyGate {
     private final LocalRequests requests;
     private final ReplyGate out;
     private final Outcomes outcomes;
+    private final OutcomeConfirmations confirmations;
     private final Host.Lane lane;
     private final Supplier<Version> version;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
@@ -62,12 +65,15 @@ final class HeldReplies implements ReplyGate {
     HeldReplies(
             ReplicaContext context,
             LocalRequests requests,
+            ReplyGate out,
             Outcomes outcomes,
+            OutcomeConfirmations confirmations,
             Host.Lane lane,
             Supplier<Version> version) {
         this.context = context;
         this.requests = requests;
-        out = ReplyGate.open(requests);
+        this.out = out;
+        this.confirmations = confirmations;
         this.outcomes = outcomes;
         this.lane = lane;
         this.version = version;
@@ -115,7 +121,11 @@ final class HeldReplies implements ReplyGate {
     @Override
     public void entryEnded(long index) {
         endedIndex = index;
-        if (isFirstSealed()) {
+        out.entryEnded(index);
+        if (!held.isEmpty() && held.getLast().index() == index) {
+            requestConfirmation();
+        }
+        if (isFirstFinal()) {
             // An entry with only a seal is quick, so it may run on a thread of the transport. Callbacks may be slow.
             lane.defer(this::release);
         }
@@ -124,15 +134,28 @@ final class HeldReplies implements ReplyGate {
         }
     }
 
-    private boolean isFirstSealed() {
+    private void requestConfirmation() {
+        if (!held.isEmpty() && !isConfirmed(held.getLast().index())) {
+            confirmations.request(held.getLast().index());
+        }
+    }
+
+    private boolean isConfirmed(long index) {
+        return index <= confirmations.finalTo()
+                || outcomes.guard().acceptsDifferences()
+                || !Format.CONFIRMED_OUTCOMES.isPartOf(version.get());
+    }
+
+    private boolean isFirstFinal() {
         return !held.isEmpty()
                 && held.element().index() <= outcomes.seals().sealedTo(endedIndex)
+                && isConfirmed(held.element().index())
                 && outcomes.guard().mayServe();
     }
 
-    private void release() {
+    void release() {
         requests.batch(() -> {
-            while (isFirstSealed()) {
+            while (isFirstFinal()) {
                 removeFirst().passing().run();
             }
         });
@@ -177,6 +200,7 @@ final class HeldReplies implements ReplyGate {
         while (!held.isEmpty() && held.element().deadlineNanos() - now <= 0) {
             dropFirst();
         }
+        requestConfirmation();
         firstDeadlineNanos = held.isEmpty() ? Long.MAX_VALUE : held.element().deadlineNanos();
         armTimer();
     }
