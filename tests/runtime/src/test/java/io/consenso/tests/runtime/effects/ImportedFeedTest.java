@@ -1,0 +1,36 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.effects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.EventPosition;
+import io.consenso.PeerId;
+import io.consenso.runtime.Backup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.junit.jupiter.api.Test;
+
+/** Reads the feed of a group that begins with an imported state. */
+class ImportedFeedTest extends RemindersTest {
+    @Test
+    void noEventIsReportedAsLost() {
+        machines = any -> new Reminders.InHeap();
+        prepare(1, 1);
+        PeerId peer = cluster.peer(1);
+        cluster.storage((node, storage) -> {
+                    try {
+                        Backup.importState(InputStream.nullInputStream(), storage, GROUP, peer);
+                        return storage;
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                })
+                .start();
+        run(5_000);
+        assertThat(cluster.halted()).isEmpty();
+        execute(peer, "emit first");
+        assertThat(subscribe(peer, EventPosition.FIRST).texts).containsExactly("first");
+    }
+}
