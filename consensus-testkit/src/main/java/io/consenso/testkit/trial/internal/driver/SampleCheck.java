@@ -3,6 +3,8 @@
 package io.consenso.testkit.trial.internal.driver;
 
 import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
@@ -138,7 +140,34 @@ public record SampleCheck(
             requireReadable(sample, replica, raised);
             replica.restart();
             requireReadable(sample, replica, raised + ", after a restart,");
+            requireWorkingTimers(sample, replica, raised);
         }
+    }
+
+    /** A timer may have another outcome at a new version, even a rejection. It must not begin to throw anything else. */
+    private static void requireWorkingTimers(Sample sample, SoleReplica replica, String name) {
+        Set<Bytes> failedBefore = sample.after().calls().stream()
+                .filter(SampleCheck::hasFailed)
+                .flatMap(call -> call.command().stream())
+                .map(Command::payload)
+                .collect(Collectors.toSet());
+        int before = replica.calls().size();
+        replica.fireWaitingTimers();
+        List<Call> calls = replica.calls();
+        for (Call call : calls.subList(before, calls.size())) {
+            if (hasFailed(call)
+                    && call.command()
+                            .filter(fired -> !failedBefore.contains(fired.payload()))
+                            .isPresent()) {
+                throw new AssertionError("a timer of version " + sample.version() + " fails in " + name + ":"
+                        + replica.machine().source().describe(call));
+            }
+        }
+    }
+
+    private static boolean hasFailed(Call call) {
+        return call.outcome().reply().isEmpty()
+                && !call.outcome().thrown().startsWith(ConsensusException.Rejected.class.getName());
     }
 
     private static void requireSameRows(List<StoredRow> recorded, List<StoredRow> actual, SoleReplica replica) {

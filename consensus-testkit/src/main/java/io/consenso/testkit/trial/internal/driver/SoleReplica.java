@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.StateView;
 import io.consenso.ViewableState;
+import io.consenso.WaitingTimer;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.engine.EngineFactory;
@@ -304,6 +305,34 @@ public final class SoleReplica implements AutoCloseable {
     void jumpToLastTimer() {
         if (!timers.isEmpty()) {
             setClock(timerMillis().getMax());
+            awaitTimers();
+        }
+    }
+
+    /** Reads the waiting timers from the replica. Those that a sample has set are not known otherwise. */
+    private void loadTimers() {
+        timers.clear();
+        Replica replica = cluster.replica(peer).orElseThrow();
+        List<WaitingTimer> page = await("list its timers", node.call(() -> replica.timers("", null)));
+        while (!page.isEmpty()) {
+            page.forEach(timer -> timers.put(
+                    timer.name(),
+                    new Waiting(new Outcome.Timer(timer.millis(), timer.command(), timer.isLease()), timeMillis())));
+            String last = page.get(page.size() - 1).name();
+            page = await("list its timers", node.call(() -> replica.timers("", last)));
+        }
+    }
+
+    /** Fires all timers that wait now, but does not wait for those that they set. */
+    void fireWaitingTimers() {
+        loadTimers();
+        Map<String, Waiting> waiting = new LinkedHashMap<>(timers);
+        jumpToLastTimer();
+        for (int round = 0; round < ROUNDS_OF_TIMERS_MAX; round++) {
+            waiting.entrySet().retainAll(timers.entrySet());
+            if (waiting.isEmpty()) {
+                return;
+            }
             awaitTimers();
         }
     }
