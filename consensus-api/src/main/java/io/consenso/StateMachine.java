@@ -45,6 +45,8 @@ public non-sealed interface StateMachine extends ReplicatedState {
      * Returns a codec that can decode every valid payload of {@link #apply}. The member that receives a command tries it,
      * on any thread. If it fails, the caller gets {@link ConsensusException.Rejected}, and the command does not enter the
      * log. The replica asks when it starts. By default, all commands enter the log.
+     *
+     * <p>The replica also tries the commands of timers, and stops if it cannot decode one that an earlier build could.
      */
     default Optional<Codec<?>> admissionCodec() {
         return Optional.empty();

@@ -11,7 +11,9 @@ import io.consenso.internal.disk.ReservedRows;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.divergence.Outcomes;
 import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.timer.GroupTimers;
 import io.consenso.runtime.internal.timer.Timer;
+import io.consenso.runtime.internal.timer.TimerManifest;
 import io.consenso.runtime.internal.timer.Timers;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.LeaseStamp;
@@ -35,6 +37,7 @@ public final class CommandEffects implements Effects {
     private final Feed feed;
     private final Outcomes outcomes;
     private final Timers timers;
+    private final @Nullable TimerManifest manifest;
     private final ReplicatedState state;
     private final LongSupplier logMillis;
     private final Host host;
@@ -62,10 +65,11 @@ public final class CommandEffects implements Effects {
             ReplicationStyle replication,
             Feed feed,
             Outcomes outcomes,
-            Timers timers,
+            GroupTimers timers,
             LongSupplier logMillis) {
         this.host = host;
-        this.timers = timers;
+        this.timers = timers.timers();
+        manifest = timers.manifest();
         this.logMillis = logMillis;
         style = replication.style();
         state = replication.state();
@@ -190,6 +194,9 @@ public final class CommandEffects implements Effects {
     private void put(Timer timer) {
         hasTimers = true;
         timers.put(timer);
+        if (manifest != null) {
+            manifest.add(timer);
+        }
     }
 
     @Override
@@ -218,12 +225,18 @@ public final class CommandEffects implements Effects {
 
     void capture(SnapshotHeader.Builder header) {
         timers.capture(header);
+        if (manifest != null) {
+            manifest.capture(header);
+        }
         header.setFeed(feed.capture());
     }
 
     void restore(SnapshotHeader header, long snapshotIndex) {
         rows = EffectsDisk.at(version, state).orElse(null);
         timers.restore(header, rows);
+        if (manifest != null) {
+            manifest.restore(header);
+        }
         feed.restore(header, snapshotIndex, rows);
     }
 

@@ -48,8 +48,8 @@ public final class StateEffects implements StatePart {
     private CommandEffects attach(EffectSource source, ReplicaContext context) {
         Feed feed = new Feed(context, apply::reportFault);
         try {
-            var attached = new CommandEffects(
-                    context.host(), apply.replication(), feed, outcomes, timers.timers(), apply::logMillis);
+            var attached =
+                    new CommandEffects(context.host(), apply.replication(), feed, outcomes, timers, apply::logMillis);
             source.attach(attached);
             return attached;
         } catch (Throwable t) {

@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,6 +156,14 @@ final class DiskTimers implements TimerStore {
     @Override
     public long count() {
         return count;
+    }
+
+    @Override
+    public Stream<Timer> all() {
+        byte[] start = new TimerKey(Timer.Kind.LOG_TIME, firstDue(Timer.Kind.LOG_TIME), 0).encode();
+        byte[] end = new TimerKey(Timer.Kind.LEASE, Long.MAX_VALUE, Long.MAX_VALUE).encode();
+        return rows.scan(Family.TIMERS, start, end)
+                .map(row -> TimerKey.decode(row.getKey()).with(row.getValue()));
     }
 
     @Override

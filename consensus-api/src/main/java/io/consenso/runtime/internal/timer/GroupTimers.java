@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.spi.Host;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fires the timers of a state machine. A timer fires in any entry whose time has reached the timer's, so a leader logs
@@ -22,6 +23,7 @@ public final class GroupTimers extends LoopTask {
     private final TimerAlarm alarm;
     private final TimerFailures failures;
     private final LeaseStamps stamps;
+    private final @Nullable TimerManifest manifest;
 
     /** Apply lane only. */
     private boolean hadLeases;
@@ -35,6 +37,7 @@ public final class GroupTimers extends LoopTask {
         timers = new Timers(new TimerSet(), leases);
         alarm = new TimerAlarm(host, clocks.clock(), leaseTime, apply.lane(), () -> announceWith(clocks));
         failures = new TimerFailures(loop.context().name(), apply.lane());
+        manifest = TimerManifest.of(loop.context(), apply.replication().state(), timers);
         stamps = new LeaseStamps(timers, leases, loop.batcher()::nextSeed);
         if (apply.replication().state().feature(EffectSource.class).isPresent()) {
             clocks.setAlarm(alarm);
@@ -44,6 +47,10 @@ public final class GroupTimers extends LoopTask {
 
     public Timers timers() {
         return timers;
+    }
+
+    public @Nullable TimerManifest manifest() {
+        return manifest;
     }
 
     public TimerFailures failures() {
@@ -58,7 +65,13 @@ public final class GroupTimers extends LoopTask {
                 return ordinal;
             }
             Command command = new Command(index, ordinal, timeMillis, seed, 0, timer.command());
-            apply.calls().applyWithoutCaller(command, thrown -> failures.add(timer, index, thrown));
+            apply.calls().applyWithoutCaller(command, thrown -> {
+                if (manifest != null) {
+                    // A halt keeps the timer, because the next start applies this entry again.
+                    manifest.requireDecodable(timer);
+                }
+                failures.add(timer, index, thrown);
+            });
         }
     }
 

@@ -144,8 +144,8 @@ final class TimerSet implements TimerStore {
         return sorted;
     }
 
-    /** Returns the timers of each kind in their order. */
-    Stream<Timer> all() {
+    @Override
+    public Stream<Timer> all() {
         return Stream.concat(byLogTime.stream(), byLeaseTime.stream());
     }
 

@@ -6,6 +6,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.util.Iterator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ interface TimerStore {
     Timer first(Timer.Kind kind);
 
     long count();
+
+    /** Returns the timers of each kind in their order. The stream is valid until the next change. */
+    Stream<Timer> all();
 
     /** Returns at least the first {@code count} timers with this prefix and a name after that one, ordered by name. */
     Iterator<Timer> named(String prefix, @Nullable String after, int count);

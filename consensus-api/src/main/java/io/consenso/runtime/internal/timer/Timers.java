@@ -18,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,6 +197,10 @@ public final class Timers {
     /** Any thread. */
     boolean hasLeases() {
         return hasLeases;
+    }
+
+    Stream<Timer> all() {
+        return set.all();
     }
 
     /** Returns the next timers by name; see {@code Replica.timers}. */

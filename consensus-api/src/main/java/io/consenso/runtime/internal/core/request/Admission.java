@@ -40,7 +40,12 @@ public final class Admission {
 
     /** Returns the check, which runs in the surroundings of the calling thread; empty if the codec takes all bytes. */
     public static Optional<Admission> of(String name, Codec<?> codec) {
-        return NEVER_FAILING.contains(codec) ? Optional.empty() : Optional.of(new Admission(name, codec));
+        return canFail(codec) ? Optional.of(new Admission(name, codec)) : Optional.empty();
+    }
+
+    /** Returns false if the codec is known to take all bytes. */
+    public static boolean canFail(Codec<?> codec) {
+        return !NEVER_FAILING.contains(codec);
     }
 
     /** Throws {@link ConsensusException.Rejected} if the command cannot be decoded. For threads of the application. */

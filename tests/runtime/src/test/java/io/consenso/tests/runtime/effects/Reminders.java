@@ -57,7 +57,11 @@ final class Reminders {
         private final int directoriesFrom;
 
         OnDisk(int directoriesFrom) {
-            super(SCHEMA);
+            this(directoriesFrom, Codec.UTF8);
+        }
+
+        OnDisk(int directoriesFrom, Codec<String> commands) {
+            super(Schema.of(commands, Codec.UTF8).withEvents(Codec.UTF8));
             this.directoriesFrom = directoriesFrom;
         }
 
@@ -74,7 +78,11 @@ final class Reminders {
 
     static final class InHeap extends TypedStateMachine<String, Bytes, String, String> {
         InHeap() {
-            super(SCHEMA);
+            this(Codec.UTF8);
+        }
+
+        InHeap(Codec<String> commands) {
+            super(Schema.of(commands, Codec.UTF8).withEvents(Codec.UTF8));
         }
 
         @Override
