@@ -193,7 +193,8 @@ public final class SoleReplica implements AutoCloseable {
         await(
                 "become ready",
                 () -> cluster.replica(peer)
-                        .filter(replica -> replica.health().isReady())
+                        .filter(replica -> replica.health().isReady()
+                                && replica.status().version().library() == OPTIONS.libraryVersion())
                         .isPresent());
         fireDueTimers();
     }
@@ -206,7 +207,6 @@ public final class SoleReplica implements AutoCloseable {
                         .map(Replica::status)
                         .filter(status -> status.leader().isPresent()
                                 && status.appliedIndex() >= stored
-                                && status.version().library() == OPTIONS.libraryVersion()
                                 && machine().version() == build.version())
                         .isPresent());
     }
