@@ -80,6 +80,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                     snapshot,
                     health,
                     divergences,
+                    List.of(),
                     advice,
                     toleratedFailures,
                     migration,
@@ -115,19 +116,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
 
         static Row silent(PeerId id) {
             return new Row(
-                    id.value(),
-                    "unknown",
-                    null,
-                    null,
-                    null,
-                    null,
-                    SILENT,
-                    List.of(),
-                    List.of(),
-                    null,
-                    null,
-                    null,
-                    List.of());
+                    id.value(), "unknown", null, null, null, null, SILENT, List.of(), null, null, null, List.of());
         }
 
         boolean leads() {

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupStatusTest {
     private static GroupStatus.Row row(String id, String role, String health, @Nullable Integer tolerated) {
-        return new GroupStatus.Row(
-                id, role, 1L, 2L, 2L, 0L, health, List.of(), List.of(), "start d", tolerated, null, List.of());
+        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated, null, List.of());
     }
 
     @Test
@@ -32,7 +31,9 @@ class GroupStatusTest {
                         null,
                         1,
                         null,
-                        List.of())));
+                        List.of(),
+                        null,
+                        null)));
 
         assertThat(status.lines()).contains("Overruled on a: entry 2");
         assertThat(status.exitCode()).isZero();
@@ -76,22 +77,9 @@ class GroupStatusTest {
                 "kv",
                 List.of(
                         new GroupStatus.Row(
-                                "a",
-                                "follower",
-                                1L,
-                                2L,
-                                2L,
-                                0L,
-                                "ready",
-                                List.of(),
-                                List.of(),
-                                null,
-                                null,
-                                "other",
-                                List.of()),
+                                "a", "follower", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, "other", List.of()),
                         new GroupStatus.Row(
-                                "b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), List.of(), null, null, stopped,
-                                List.of())));
+                                "b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, stopped, List.of())));
 
         assertThat(status.lines()).hasSize(4).endsWith("b reports the " + stopped);
     }

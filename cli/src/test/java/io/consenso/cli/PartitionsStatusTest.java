@@ -36,7 +36,7 @@ class PartitionsStatusTest {
 
     private static GroupStatus.Row row(
             String id, String role, List<Divergences.Report> found, @Nullable String migration) {
-        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, "ready", found, List.of(), null, 0, migration, List.of());
+        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, "ready", found, null, 0, migration, List.of());
     }
 
     private static GroupStatus group(GroupStatus.Row... rows) {

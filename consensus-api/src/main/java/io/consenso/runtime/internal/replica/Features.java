@@ -108,7 +108,7 @@ final class Features {
                     new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
             Pacing pacing = new Pacing(loop, members::isRequested);
             tolerance = new FailureTolerance(loop, pacing, space, digests::isSound);
-            loop.register(tasks(oldest, pacing));
+            loop.register(tasks(versions, oldest, pacing));
             check.repeatDisputed();
         } catch (Throwable t) {
             // The restored sessions use the memory budget, and a state in files is open.
@@ -117,7 +117,7 @@ final class Features {
         }
     }
 
-    private List<LoopTask> tasks(OldestVersion oldest, Pacing pacing) {
+    private List<LoopTask> tasks(VersionAgreement versions, OldestVersion oldest, Pacing pacing) {
         var migrationCheck = new MemberCheck(loop, migrations);
         Convergence convergence = new Convergence(loop, digests, snapshots.demand(), repairs);
         versions.prepareWith(convergence::prepare);

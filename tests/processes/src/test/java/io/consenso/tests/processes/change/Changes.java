@@ -160,7 +160,8 @@ final class Changes {
     private void constants(String place, String type, String first, String rare, String last) {
         String declared = String.join(", ", first, rare, last);
         Build renamed = RELEASED.replace(rare, "RENAMED");
-        guided("rename a constant in " + place, renamed.replace(" RENAMED,", " @JsonProperty(\"" + rare + "\")$0"));
+        String oldName = " @io.consenso.storage.rocksdb.state.KeyName(\"OLD\") @JsonProperty(\"OLD\")";
+        guided("rename a constant in " + place, renamed.replace(" RENAMED,", oldName.replace("OLD", rare) + "$0"));
         careless("rename a constant in " + place, renamed);
         guided("add a constant in " + place, RELEASED.replace(declared, "$0, ADDED"));
         careless(
