@@ -40,12 +40,23 @@ class ExpectedFailuresTest {
                 .isEmpty();
     }
 
+    @Test
+    void anAdditionExcusesOnlyTheFailureThatItQuotes() {
+        var added = ExpectedFailures.parse(List.of("Addition: an option.", "  0.4 A#all says [x is new]"), "0.4");
+
+        assertThat(added.differences(Set.of(), Map.of("A#all", "found [x is new]"), test -> true))
+                .isEmpty();
+        assertThat(added.differences(Set.of(), Map.of("A#all", "found [x is new, y is gone]"), test -> true))
+                .hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "  0.1 A#fails",
                 "Seed: a reason.||  0.1 A#fails",
                 "The message has other words.|  0.1 A#fails",
+                "Addition: no quotation.|  0.4 A#fails",
                 "Seed:|  0.1 A#fails",
                 "Seed: a reason.|  0.1 A#fails|No kind.|  0.1 B#fails",
                 "Seed: a reason.|  0.9 A#fails",
