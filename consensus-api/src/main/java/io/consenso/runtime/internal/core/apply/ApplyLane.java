@@ -60,6 +60,7 @@ public final class ApplyLane {
     private final Applier applier;
     private final @Nullable Views views;
     private final QueryRunner queries;
+    private final LeaderWork leaderWork;
     private final LogTail tail;
     private final LocalRequests requests;
     private final Host host;
@@ -74,15 +75,11 @@ public final class ApplyLane {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private Watch[] watches = {};
     private Consumer<UncheckedIOException> onUnreadable = this::fail;
-    private @Nullable LeaderWork leaderWork;
     private long appliedBytes;
     private volatile long committed;
     private volatile long inheritedTo;
     private volatile boolean closing;
     private volatile boolean stopped;
-
-    /** Commands for which a leader computes what it logs, decisions or updates, once this entry is applied. */
-    private record LeaderWork(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
 
     /** Lets a feature wait for a length of the applied log, without being called for each entry. */
     public static final class Watch {
@@ -137,6 +134,7 @@ public final class ApplyLane {
                 context, machine, views(), requests, this::isEnding, this::reportFault, this::serveLater);
         tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped, queries::deliver);
         applyingCommitted = tasks.timed(this::applyCommitted);
+        leaderWork = new LeaderWork(applier, position, this::fail);
         if (machine.feature(Leases.class).isPresent()) {
             keepLeases();
         }
@@ -293,25 +291,15 @@ public final class ApplyLane {
      */
     public void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
         tasks.handOver(() -> {
-            leaderWork = new LeaderWork(atIndex, work, whenExecuted);
+            leaderWork.add(atIndex, work, whenExecuted);
             executeIfDue();
         });
     }
 
     private void executeIfDue() {
-        LeaderWork next = leaderWork;
-        if (next == null || next.atIndex() > position.index() || isEnding() || holds.isHeld(Holds.Scope.SERVING)) {
-            return;
+        if (leaderWork.isDue() && !isEnding() && !holds.isHeld(Holds.Scope.SERVING)) {
+            leaderWork.execute();
         }
-        leaderWork = null;
-        PreparedEntry prepared;
-        try {
-            prepared = applier.execute(next.work());
-        } catch (Throwable t) {
-            fail(t);
-            return;
-        }
-        next.whenExecuted().accept(prepared);
     }
 
     private void keepHiddenLeases() {
