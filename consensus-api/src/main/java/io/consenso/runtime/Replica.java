@@ -414,7 +414,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
 
     /**
      * Describes the replies that this replica gave from a state that a majority or an older build has contradicted since.
-     * Each line names a log entry, the caller and the reply, in words for an operator. The list has at most ten lines. It
+     * Each line names the log entries of one difference, in words for an operator. The list has at most ten lines. It
      * outlasts a halt and a restart, and is cleared a week after its last line was added.
      */
     public List<String> overruledReplies() {

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Describes the first call of an entry whose outcome on this replica is not the sealed one. */
-public final class DifferenceText {
+final class DifferenceText {
     private static final int TEXT_BYTES_MAX = 160;
     private static final int HEX_BYTES_MAX = 32;
     private static final Pattern WORDS = Pattern.compile("[\\p{L}\\p{Print}]{3,}");
@@ -99,7 +99,7 @@ public final class DifferenceText {
     }
 
     /** Shows text as text, eight other bytes as a number, and the rest in hexadecimal. */
-    public static String show(Bytes bytes) {
+    static String show(Bytes bytes) {
         Bytes first = bytes.slice(0, Math.min(bytes.length(), TEXT_BYTES_MAX));
         String text = first.toUtf8();
         // The cut may have split the last character.

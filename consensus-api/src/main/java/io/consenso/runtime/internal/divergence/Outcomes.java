@@ -263,6 +263,18 @@ public final class Outcomes implements StatePart {
         return !guard.isUndisputed() || seals.hasUnsealedReplay();
     }
 
+    /** Returns whether a reply needs no majority, because the outcomes of this replica hold although peers differ. */
+    public boolean holdsWithoutMajority() {
+        return guard.acceptsDifferences()
+                || switch (guard.decision().state()) {
+                    case OLD_BUILD -> true;
+                    // The replies of a plain state machine may differ on each replica, and then never have a majority.
+                    case UNDECIDED ->
+                        isPlain() && context.options().haltOnDivergence().isEmpty();
+                    default -> false;
+                };
+    }
+
     /** Returns whether a seal may still refute the state that the replica had at this index. */
     public boolean awaitsSeal(long index) {
         return guard.tolerance() != Tolerance.ALL && seals.hasUnsealedUpTo(index);

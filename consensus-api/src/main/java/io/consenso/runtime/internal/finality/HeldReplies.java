@@ -65,14 +65,13 @@ final class HeldReplies implements ReplyGate {
     HeldReplies(
             ReplicaContext context,
             LocalRequests requests,
-            ReplyGate out,
             Outcomes outcomes,
             OutcomeConfirmations confirmations,
             Host.Lane lane,
             Supplier<Version> version) {
         this.context = context;
         this.requests = requests;
-        this.out = out;
+        out = ReplyGate.open(requests);
         this.confirmations = confirmations;
         this.outcomes = outcomes;
         this.lane = lane;
@@ -121,7 +120,6 @@ final class HeldReplies implements ReplyGate {
     @Override
     public void entryEnded(long index) {
         endedIndex = index;
-        out.entryEnded(index);
         if (!held.isEmpty() && held.getLast().index() == index) {
             requestConfirmation();
         }
@@ -142,7 +140,7 @@ final class HeldReplies implements ReplyGate {
 
     private boolean isConfirmed(long index) {
         return index <= confirmations.finalTo()
-                || outcomes.guard().acceptsDifferences()
+                || outcomes.holdsWithoutMajority()
                 || !Format.CONFIRMED_OUTCOMES.isPartOf(version.get());
     }
 

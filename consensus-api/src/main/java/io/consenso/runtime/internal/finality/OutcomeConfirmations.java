@@ -5,9 +5,9 @@ package io.consenso.runtime.internal.finality;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.core.request.ReplyGate;
 import io.consenso.runtime.internal.divergence.DigestComparison;
 import io.consenso.runtime.internal.divergence.DigestSamples;
 import io.consenso.runtime.internal.divergence.Outcomes;
@@ -37,12 +37,12 @@ public final class OutcomeConfirmations extends LoopTask {
     private final RunningDigest digest;
     private final OutcomeQuorum quorum;
     private final DigestSamples answers;
+    private final ApplyLane.Watch watch;
     private final Map<PeerId, Questions> open = new TreeMap<>();
     private Runnable releaseReplies = () -> {};
     private long askedTo;
     private long retryAtNanos = NEVER;
     private volatile long finalTo;
-    private volatile boolean hasQuestions;
 
     /** The range of entries for which a peer awaits an answer. */
     private record Questions(long first, long last) {}
@@ -53,23 +53,20 @@ public final class OutcomeConfirmations extends LoopTask {
         quorum = new OutcomeQuorum(
                 loop.context().self(), loop.context().version().application());
         answers = new DigestSamples(digest, quorum::compared);
+        watch = loop.apply().newWatch(() -> submit(this::answerApplied));
     }
 
-    /** Creates this task, and leads the replies of the replica through the gates of this package. */
+    /** Creates this task, and connects the other classes of this package with the replica. */
     public static OutcomeConfirmations install(ReplicaLoop<?> loop, DigestComparison digests) {
         Outcomes outcomes = digests.outcomes();
         var apply = loop.apply();
         var task = new OutcomeConfirmations(loop, outcomes.digest());
-        var given = new GivenReplies(ReplyGate.open(loop.requests()), task);
-        var overruled = new OverruledReplies(loop.context(), loop.log().stored(), outcomes.guard(), given);
+        var overruled = new OverruledReplies(loop, outcomes.guard());
         digests.onVerdicts(() -> overruled.update(digests.known()));
         if (loop.context().options().replyAfterSeal()) {
-            var held = new HeldReplies(
-                    loop.context(), loop.requests(), given, outcomes, task, apply.lane(), apply::version);
+            var held = new HeldReplies(loop.context(), loop.requests(), outcomes, task, apply.lane(), apply::version);
             task.releaseReplies = held::release;
             apply.replyThrough(held);
-        } else {
-            apply.replyThrough(given);
         }
         return task;
     }
@@ -91,13 +88,6 @@ public final class OutcomeConfirmations extends LoopTask {
                 quorum.missing().forEach(peer -> send(peer, ASK_WHEN_APPLIED, index, 0));
             }
         });
-    }
-
-    /** Follows the end of an entry. Apply lane. */
-    void entryEnded() {
-        if (hasQuestions) {
-            submit(this::answerApplied);
-        }
     }
 
     @Override
@@ -164,7 +154,7 @@ public final class OutcomeConfirmations extends LoopTask {
                         new Questions(index, index),
                         (known, added) -> new Questions(Math.min(known.first(), index), Math.max(known.last(), index)));
                 // Set before the applied index is read, so that one of the two lanes sees the other.
-                hasQuestions = true;
+                watch.from(0, NEVER);
                 answerApplied();
             }
             default -> throw new MalformedFrameException("unknown type of a frame about an outcome: " + type);
@@ -181,7 +171,7 @@ public final class OutcomeConfirmations extends LoopTask {
             }
         }
         open.values().removeIf(asked -> asked.last() <= applied);
-        hasQuestions = !open.isEmpty();
+        watch.from(open.isEmpty() ? NEVER : 0, NEVER);
     }
 
     /** Sends the digest at this entry, or else the last one. */

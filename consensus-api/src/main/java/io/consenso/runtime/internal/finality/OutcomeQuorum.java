@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * build, one of those must have it too, because newer builds do not outvote them; see {@code DivergenceState.OLD_BUILD}.
  *
  * <p>A group that can commit must also be able to reply. So an absent older build is not awaited, and a witness stands
- * in for an absent voter. Neither applies to a voter that is known to differ and may be right.
+ * in for an absent voter. Neither applies to a voter that is known to differ.
  */
 final class OutcomeQuorum {
     private static final long ABSENT_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
@@ -146,7 +146,7 @@ final class OutcomeQuorum {
             if (voter.agreesTo >= index) {
                 agreeing++;
                 hasOlder |= isOlder;
-            } else if (voter.differs() ? voter.build > ownBuild : voter.isAbsent(nowNanos)) {
+            } else if (!voter.differs() && voter.isAbsent(nowNanos)) {
                 excused++;
             } else {
                 awaitsOlder |= isOlder;

@@ -5,18 +5,22 @@ package io.consenso.runtime.internal.finality;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.divergence.DivergenceGuard;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.OverruledReply;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 
 /**
- * Logs and lists the replies that this replica gave from a state that a majority or an older build contradicts. The list
- * is in the hard state, so it outlasts a halt and a rollback. It is short and expires, because Multi-Paxos writes the hard
- * state with each append. Loop lane only.
+ * Logs and lists the entries for which this replica has replied from a state that a majority or an older build
+ * contradicts. The list is in the hard state, so it outlasts a halt and a rollback. It is short and expires, because
+ * Multi-Paxos writes the hard state with each append. Loop lane only.
  */
 final class OverruledReplies {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.digest.Dispute");
@@ -26,16 +30,16 @@ final class OverruledReplies {
     private final ReplicaContext context;
     private final StoredState stored;
     private final DivergenceGuard guard;
-    private final GivenReplies given;
+    private final AtomicLong repliedTo;
 
-    /** The number of lines for the current difference. */
-    private long reported;
+    /** The entry from which on the replies of the current difference are reported. */
+    private long reportedFrom = Long.MAX_VALUE;
 
-    OverruledReplies(ReplicaContext context, StoredState stored, DivergenceGuard guard, GivenReplies given) {
-        this.context = context;
-        this.stored = stored;
+    OverruledReplies(ReplicaLoop<?> loop, DivergenceGuard guard) {
         this.guard = guard;
-        this.given = given;
+        context = loop.context();
+        stored = loop.log().stored();
+        repliedTo = loop.requests().counts().repliedTo();
     }
 
     /** Reports the replies that these verdicts overrule, and ends a list that has expired. */
@@ -46,35 +50,38 @@ final class OverruledReplies {
             stored.setOverruled(List.of());
         }
         if (!guard.isOverruled()) {
-            reported = 0;
+            reportedFrom = Long.MAX_VALUE;
             return;
         }
         boolean isOutvoted =
                 verdicts.stream().anyMatch(verdict -> verdict.replica().equals(context.self()));
         verdicts.stream()
                 .filter(verdict -> !verdict.isOfState() && verdict.replica().equals(context.self()) == isOutvoted)
-                // If the beginning of the difference is unknown, any reply may be wrong.
-                .mapToLong(verdict -> verdict.isFirst() ? verdict.index() : 1)
-                .min()
-                .ifPresent(index -> given.takeFrom(index).forEach(this::report));
+                .min(Comparator.comparingLong(OverruledReplies::firstSuspect))
+                .ifPresent(this::report);
     }
 
-    private void report(String line) {
-        reported++;
-        if (reported <= GivenReplies.KEPT_MAX) {
-            LOG.error("{}: overruled: {}", context.name(), markIfLast(line, GivenReplies.KEPT_MAX));
-        }
-        if (reported <= LISTED_MAX) {
-            List<OverruledReply> listed = new ArrayList<>(stored.overruled());
-            listed.add(OverruledReply.newBuilder()
-                    .setText(markIfLast(line, LISTED_MAX))
-                    .setTimeMillis(context.host().wallMillis())
-                    .build());
-            stored.setOverruled(listed.subList(Math.max(0, listed.size() - LISTED_MAX), listed.size()));
-        }
+    /** If the beginning of the difference is unknown, any reply may be wrong. */
+    private static long firstSuspect(Divergence verdict) {
+        return verdict.isFirst() ? verdict.index() : 1;
     }
 
-    private String markIfLast(String line, int linesMax) {
-        return reported == linesMax ? line + "; later replies are overruled too, but not shown" : line;
+    private void report(Divergence verdict) {
+        long first = firstSuspect(verdict);
+        long last = repliedTo.get();
+        if (last < first || first >= reportedFrom) {
+            return;
+        }
+        reportedFrom = first;
+        long now = context.host().wallMillis();
+        String range = verdict.isFirst()
+                ? "the replies for " + (first == last ? "entry " : "the entries " + first + " to ")
+                : "possibly the replies up to entry ";
+        String line =
+                range + last + ", and any later ones from the same state (found at " + Instant.ofEpochMilli(now) + ")";
+        LOG.error("{}: overruled: {}", context.name(), line);
+        List<OverruledReply> listed = new ArrayList<>(stored.overruled());
+        listed.add(OverruledReply.newBuilder().setText(line).setTimeMillis(now).build());
+        stored.setOverruled(listed.subList(Math.max(0, listed.size() - LISTED_MAX), listed.size()));
     }
 }

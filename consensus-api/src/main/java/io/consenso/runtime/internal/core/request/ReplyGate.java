@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.proto.ClientResults;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The way by which the replies of applied entries leave a replica. It keeps their order. Apply lane only. */
 public interface ReplyGate {
@@ -33,14 +34,19 @@ public interface ReplyGate {
     static ReplyGate open(LocalRequests requests) {
         Proposals proposals = requests.proposals();
         RemoteSessions remote = requests.remote();
+        AtomicLong repliedTo = requests.counts().repliedTo();
         return new ReplyGate() {
             @Override
             public void toProposals(long index, long firstSequence, List<Reply> replies) {
+                repliedTo.setRelease(index);
                 proposals.answer(firstSequence, replies);
             }
 
             @Override
             public void toClient(PeerId client, List<Reply> replies, ClientResults.Builder results) {
+                if (!replies.isEmpty()) {
+                    repliedTo.setRelease(results.getIndex());
+                }
                 remote.sendResults(client, replies, results);
             }
         };

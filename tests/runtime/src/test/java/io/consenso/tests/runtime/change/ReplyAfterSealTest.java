@@ -61,6 +61,9 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
             if (text.equals("reject")) {
                 throw new ConsensusException.Rejected("no");
             }
+            if (text.equals("who")) {
+                return Bytes.ofUtf8(peer.value());
+            }
             return text.equals("large") ? Bytes.wrap(new byte[1 << 20]) : Bytes.ofLong(last());
         }
 
@@ -485,11 +488,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         assertThat(overruled(faulty.get(0))).isEmpty();
 
         PeerId emptied = cluster.peer(2);
-        cluster.crash(emptied);
-        node(emptied).disk().wipe();
-        cluster.restart(emptied);
-        run(5_000);
-        cluster.await(cluster.replaceStorage(cluster.awaitLeader(SOON), emptied), SOON);
+        replaceDisk(emptied);
         assertThat(propose(emptied, "c")).isEqualTo(3);
     }
 
@@ -501,9 +500,10 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         PeerId leader = faulty.get(0);
         propose(leader, "a");
         assertThat(propose(leader, "odd")).isGreaterThan(OTHER_STEP);
+        long index = cluster.status(leader).appliedIndex();
         run(4_000);
         List<String> listed = overruled(leader);
-        assertThat(listed).singleElement().asString().contains("1 reply to a local caller");
+        assertThat(listed).singleElement().asString().startsWith("the replies for entry " + index + ",");
         rollBack(faulty);
 
         assertThat(last(leader)).isEqualTo(2);
@@ -537,27 +537,163 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         assertThat(cluster.await(reply, SOON).toLong()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, false", "5, false", "5, true"})
+    void aPlainMachineWhoseRepliesNameTheReplicaKeepsReplying(int library, boolean hasWitness) {
+        options.libraryVersion(library);
+        PeerId leader = beginThree(hasWitness);
+
+        assertThat(cluster.await(send(leader, "who"), SOON).toUtf8()).isEqualTo(leader.value());
+        run(5_000);
+        assertThat(propose(leader, "a")).isEqualTo(2);
+        assertThat(overruled(leader)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, false", "5, false", "5, true"})
+    void theOldBuildKeepsReplyingAgainstFaultyNewOnes(int library, boolean hasWitness) {
+        options.libraryVersion(library);
+        List<PeerId> faulty = rollOutFaultyBuild(hasWitness ? 1 : 2, hasWitness);
+        PeerId old = cluster.peer(faulty.size() + 1);
+        handOverTo(old);
+
+        assertThat(propose(old, "odd")).isEqualTo(1);
+        rollBack(faulty);
+        assertThat(propose(faulty.get(0), "b")).isEqualTo(2);
+    }
+
+    @Test
+    void aLeaderThatDiffersFromTheSameBuildGivesNoReply() {
+        PeerId leader = begin(3, 1);
+        differs = (peer, command) -> peer.equals(leader);
+        CompletableFuture<Bytes> reply = send(leader, "a");
+        run(11_000);
+
+        assertThat(reply).isCompletedExceptionally();
+    }
+
+    @Test
+    void twoStrictVotersThatDifferReplyAgainOnceOneIsRebuilt() {
+        options.haltOnDivergence(true);
+        PeerId leader = beginThree(true);
+        PeerId odd = others(leader).get(0);
+        differs = (peer, command) -> peer.equals(odd);
+        CompletableFuture<Bytes> reply = send(leader, "a");
+        run(11_000);
+        assertThat(reply).isCompletedExceptionally();
+        forget();
+        replaceDisk(odd);
+
+        assertThat(propose(leader, "b")).isEqualTo(2);
+        assertThat(propose(odd, "c")).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aVoterAndAWitnessReplyWithoutTheOtherVoter(boolean losesLeader, boolean isSilent) {
+        options.haltOnDivergence(true);
+        PeerId leader = beginThree(true);
+        PeerId lost = losesLeader ? leader : others(leader).get(0);
+        PeerId left = others(lost).get(0);
+        propose(left, "a");
+        run(200);
+        if (isSilent) {
+            simulation.network().isolate(lost);
+        } else {
+            cluster.crash(lost);
+        }
+        propose(left, "b");
+        assertQuickReply(left);
+        restart(List.of(left));
+        propose(left, "c");
+        assertQuickReply(left);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerWithAnOlderLibraryOrWithoutTheOptionDelaysNoReply(boolean isOlder) {
+        options.libraryVersion(isOlder ? 4 : 5).replyAfterSeal(isOlder);
+        PeerId changed = others(begin(3, 1)).get(0);
+        cluster.options(options.libraryVersion(5).replyAfterSeal(true).build());
+        restart(List.of(changed));
+        run(3_000);
+        handOverTo(changed);
+        cluster.crash(others(changed).get(0));
+        propose(changed, "opens the session");
+
+        assertQuickReply(changed);
+    }
+
+    @Test
+    void aGroupSleepsAfterAReplyAndRepliesWhenItWakes() {
+        options.sleepAfter(Duration.ofSeconds(2));
+        PeerId follower = others(begin(3, 1)).get(0);
+        propose(follower, "a");
+        run(20_000);
+        long sent = simulation.network().sent();
+        run(20_000);
+
+        assertThat(simulation.network().sent()).isEqualTo(sent);
+        assertThat(propose(follower, "b")).isEqualTo(2);
+    }
+
+    @Test
+    void aReplicaThatGoesOnReplyingListsOneLineForADifference() {
+        options.replyAfterSeal(false).haltOnDivergence(false);
+        PeerId leader = rollOutFaultyBuild(1, false).get(0);
+        Function<String, CompletableFuture<Bytes>> remote = openClient();
+        for (int i = 0; i < 20; i++) {
+            cluster.await(remote.apply("odd"), SOON);
+            run(300);
+        }
+
+        assertThat(overruled(leader)).singleElement().asString().contains("and any later ones");
+    }
+
+    private void assertQuickReply(PeerId peer) {
+        long start = simulation.now();
+        propose(peer, "quick");
+        assertThat(Duration.ofNanos(simulation.now() - start)).isLessThan(Duration.ofMillis(25));
+    }
+
+    private void replaceDisk(PeerId emptied) {
+        cluster.crash(emptied);
+        node(emptied).disk().wipe();
+        cluster.restart(emptied);
+        run(5_000);
+        cluster.await(cluster.replaceStorage(cluster.awaitLeader(SOON), emptied), SOON);
+    }
+
     /** Gives some of three members a build that differs in the command "odd". The first of them leads. */
     private List<PeerId> rollOutFaultyBuild(int upgraded, boolean hasWitness) {
+        beginThree(hasWitness);
+        List<PeerId> faulty = cluster.peers().subList(0, upgraded);
+        differs = (peer, command) -> faulty.contains(peer) && command.equals("odd");
+        cluster.options(options.version(2).build());
+        restart(faulty);
+        run(5_000);
+        handOverTo(faulty.get(0));
+        return faulty;
+    }
+
+    private PeerId beginThree(boolean hasWitness) {
         prepare(3, 1);
         if (hasWitness) {
             cluster.witnesses(cluster.peer(3));
         }
         cluster.start();
         run(5_000);
-        List<PeerId> faulty = cluster.peers().subList(0, upgraded);
-        differs = (peer, command) -> faulty.contains(peer) && command.equals("odd");
-        cluster.options(options.version(2).build());
-        restart(faulty);
-        run(5_000);
+        return cluster.awaitLeader(SOON);
+    }
+
+    private void handOverTo(PeerId successor) {
         PeerId leader = cluster.awaitLeader(SOON);
         cluster.await(
                 node(leader)
                         .call(() ->
-                                cluster.replica(leader).orElseThrow().admin().transferLeadership(faulty.get(0))),
+                                cluster.replica(leader).orElseThrow().admin().transferLeadership(successor)),
                 SOON);
         run(1_000);
-        return faulty;
     }
 
     private void rollBack(List<PeerId> faulty) {
