@@ -14,6 +14,7 @@ import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,8 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
 
-    /** Static, so that the partitions of a node do not repeat the warning. */
-    private static final Set<String> WARNED_INDEXES = ConcurrentHashMap.newKeySet();
+    /** Names of tables and indexes. Static, so that the partitions of a node do not repeat a warning. */
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private final StateDatabase database;
     private final IndexedBatch batch;
@@ -90,7 +91,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         }
         var repeats = new RepeatedRows(batch.unsaved(table));
         return indexes.scan(this, range, key -> {
-            if (repeats.isRepeat(key) && WARNED_INDEXES.add(range.family())) {
+            if (repeats.isRepeat(key) && WARNED.add(range.family())) {
                 LOG.warn(
                         "A scan of the index {} returned a row again, because its command had moved that row ahead."
                                 + " To get each row once, scan range.skipLaterWrites(). That changes the outcome of the"
@@ -122,7 +123,34 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
-        write(table, table.encodeKey(key), indexes.encode(table, key, value));
+        byte[] encodedKey = table.encodeKey(key);
+        byte[] encodedValue = indexes.encode(table, key, value);
+        if (version < table.firstVersion()) {
+            warnIfLossy(table, key, encodedKey);
+        }
+        write(table, encodedKey, encodedValue);
+    }
+
+    private <K, V> boolean changesOnRewrite(Table<K, V> table, K key, byte[] stored) {
+        try {
+            V value = indexes.decode(table, key, stored).orElseThrow();
+            return !Arrays.equals(indexes.encode(table, key, value), stored);
+        } catch (RuntimeException e) {
+            // A put must still be able to replace a row that cannot be converted.
+            return false;
+        }
+    }
+
+    /** Rejects nothing, because the former build may overwrite the row in the same way. */
+    private <K> void warnIfLossy(Table<K, ?> table, K key, byte[] encodedKey) {
+        requireOwner();
+        byte[] stored = batch.get(database.familyOf(table.name()), encodedKey);
+        if (stored != null && changesOnRewrite(table, key, stored) && WARNED.add(table.name())) {
+            LOG.warn(
+                    "A command overwrites a row of {} that the functions of convertedIn do not restore, so a rollback may"
+                            + " find a field changed. Keep that field in the new row type, or use MigrationStep.convert",
+                    table);
+        }
     }
 
     @Override

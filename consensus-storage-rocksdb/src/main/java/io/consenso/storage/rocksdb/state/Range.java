@@ -103,7 +103,8 @@ public final class Range<K, V> {
      * insert rows during a scan: each row then comes at most once, even if it moves ahead in an index.
      *
      * <p>The scan still sees the earlier writes of its command. It does not return a row that the command changes before
-     * the scan has reached it. In a query, this method has no effect.
+     * the scan has reached it. Each call of {@code page} is a scan of its own, so a later page can repeat a moved row. In a
+     * query, this method has no effect.
      */
     public Range<K, V> skipLaterWrites() {
         return new Range<>(table, index, fixed, keys, true);

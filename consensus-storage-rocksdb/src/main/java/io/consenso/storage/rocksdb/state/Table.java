@@ -92,7 +92,8 @@ public final class Table<K, V> {
      * value does not survive the conversion to the former type and back, its put changes nothing, and throws {@link
      * io.consenso.ConsensusException.Rejected} with the code {@code TOO_EARLY}.
      *
-     * <p>Both functions must depend only on their arguments. For the next change, call this method on the result.
+     * <p>Both functions must depend only on their arguments. If one throws, so does the read or write that needs it. A node
+     * warns once if a put replaces a row that they cannot restore. For the next change, call this method on the result.
      *
      * @param version the first version of the application that stores the new type
      * @param codec the codec of the new type

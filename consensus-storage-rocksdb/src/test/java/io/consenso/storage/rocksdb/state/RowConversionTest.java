@@ -6,6 +6,10 @@ import static io.consenso.storage.rocksdb.state.ScriptedMachine.A;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Codec;
 import io.consenso.MigratingState;
 import java.io.IOException;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Tag("process") // waits for the disk
 class RowConversionTest {
@@ -149,6 +154,33 @@ class RowConversionTest {
 
         assertThat(rows(machine, large.all())).isEqualTo("[a=720]");
         assertThat(rows(machine, copy.all())).isEqualTo("[a=700, b=100]");
+    }
+
+    @Test
+    void warnsOnceIfAPutLosesWhatOnlyTheOldTypeHolds() throws IOException {
+        Table<String, String> names = Table.of("full-names", Codec.UTF8, Codec.UTF8);
+        Table<String, String> initials =
+                names.convertedIn(2, Codec.UTF8, (key, name) -> name.substring(0, 1), (key, initial) -> initial);
+        ScriptedMachine machine = builds.open(new ScriptedMachine(initials));
+        machine.run(tables ->
+                Map.of("a", "Ada", "b", "Bob", "c", "C", "d", "").forEach((key, name) -> tables.put(names, key, name)));
+        var logger = (Logger) LoggerFactory.getLogger(RocksStateMachine.class);
+        Level before = logger.getLevel();
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            machine.run(tables -> List.of("c", "d", "e").forEach(key -> tables.put(initials, key, "X")));
+            assertThat(log.list).noneMatch(event -> event.getFormattedMessage().contains("full-names"));
+            machine.run(tables -> List.of("a", "b").forEach(key -> tables.put(initials, key, "X")));
+            assertThat(log.list)
+                    .filteredOn(event -> event.getFormattedMessage().contains("full-names"))
+                    .hasSize(1);
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(before);
+        }
     }
 
     @Test
