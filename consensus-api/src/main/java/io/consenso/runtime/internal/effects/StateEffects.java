@@ -13,10 +13,14 @@ import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.timer.GroupTimers;
+import io.consenso.runtime.internal.timer.Timer;
+import io.consenso.runtime.internal.timer.Timers;
 import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +36,14 @@ public final class StateEffects implements StatePart {
     private final @Nullable CommandEffects effects;
     private final Consumers consumers;
     private final Optional<Subscriptions> subscriptions;
+    private final Consumer<Timer> onParked;
 
     /** Attaches the effects to the state machine, if it takes any. */
     public StateEffects(ReplicaContext context, ApplyLane apply, Outcomes outcomes, GroupTimers timers) {
         this.apply = apply;
         this.outcomes = outcomes;
         this.timers = timers;
+        onParked = timer -> outcomes.calls().timerSet(timer.name(), Timers.PARKED_MILLIS, timer.command());
         Optional<EffectSource> source = apply.replication().state().feature(EffectSource.class);
         effects = source.isEmpty() ? null : attach(source.get(), context);
         consumers = new Consumers(context, feed());
@@ -103,6 +109,9 @@ public final class StateEffects implements StatePart {
     public void onVersion(Entry entry, Version before, Version raised) {
         if (effects != null) {
             effects.onVersion(raised);
+            if (raised.application() > before.application() && Format.PARKED_TIMERS.isPartOf(before)) {
+                timers.timers().resumeParked();
+            }
         }
     }
 
@@ -110,7 +119,7 @@ public final class StateEffects implements StatePart {
     public int beforeCommands(Entry entry, EntryCodec.Batch batch, long timeMillis, int ordinal) {
         return effects == null || batch.version().isPresent()
                 ? ordinal
-                : timers.fire(entry.index(), ordinal, timeMillis, batch.seed());
+                : timers.fire(entry.index(), ordinal, timeMillis, batch.seed(), onParked);
     }
 
     @Override

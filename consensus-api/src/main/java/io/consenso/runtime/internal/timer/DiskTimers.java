@@ -160,9 +160,20 @@ final class DiskTimers implements TimerStore {
 
     @Override
     public Stream<Timer> all() {
-        byte[] start = new TimerKey(Timer.Kind.LOG_TIME, firstDue(Timer.Kind.LOG_TIME), 0).encode();
-        byte[] end = new TimerKey(Timer.Kind.LEASE, Long.MAX_VALUE, Long.MAX_VALUE).encode();
-        return rows.scan(Family.TIMERS, start, end)
+        return scan(
+                new TimerKey(Timer.Kind.LOG_TIME, firstDue(Timer.Kind.LOG_TIME), 0),
+                new TimerKey(Timer.Kind.LEASE, Long.MAX_VALUE, Long.MAX_VALUE));
+    }
+
+    @Override
+    public Stream<Timer> dueAt(long millis, long firstNumber) {
+        return scan(
+                new TimerKey(Timer.Kind.LOG_TIME, millis, firstNumber),
+                new TimerKey(Timer.Kind.LOG_TIME, millis, Long.MAX_VALUE));
+    }
+
+    private Stream<Timer> scan(TimerKey start, TimerKey end) {
+        return rows.scan(Family.TIMERS, start.encode(), end.encode())
                 .map(row -> TimerKey.decode(row.getKey()).with(row.getValue()));
     }
 

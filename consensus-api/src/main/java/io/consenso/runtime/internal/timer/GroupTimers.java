@@ -3,14 +3,19 @@
 package io.consenso.runtime.internal.timer;
 
 import io.consenso.Command;
+import io.consenso.ConsensusException;
 import io.consenso.EffectSource;
 import io.consenso.engine.Progress;
+import io.consenso.internal.codec.DecodingFailures;
 import io.consenso.runtime.internal.clock.ClockRounds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.request.Admission;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.Host;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,21 +63,32 @@ public final class GroupTimers extends LoopTask {
     }
 
     /** Applies the commands of the timers that are due. Returns the ordinal of the next command. */
-    public int fire(long index, int firstOrdinal, long timeMillis, long seed) {
+    public int fire(long index, int firstOrdinal, long timeMillis, long seed, Consumer<Timer> onParked) {
         for (int ordinal = firstOrdinal; ; ordinal++) {
             Timer timer = timers.pollDue(timeMillis);
             if (timer == null) {
                 return ordinal;
             }
             Command command = new Command(index, ordinal, timeMillis, seed, 0, timer.command());
+            DecodingFailures.clear();
             apply.calls().applyWithoutCaller(command, thrown -> {
-                if (manifest != null) {
-                    // A halt keeps the timer, because the next start applies this entry again.
-                    manifest.requireDecodable(timer);
+                boolean isParked = isDecodingFailure(timer, thrown) && Format.PARKED_TIMERS.isPartOf(apply.version());
+                if (isParked) {
+                    // A retry after a pause could fall into the rollout of the correction, where the builds differ.
+                    timers.park(timer);
+                    onParked.accept(timer);
                 }
-                failures.add(timer, index, thrown);
+                failures.add(timer, index, thrown, isParked);
             });
         }
+    }
+
+    /** Throws if the manifest refuses this build. The halt keeps the timer, because the next start repeats the entry. */
+    private boolean isDecodingFailure(Timer timer, Exception thrown) {
+        return (manifest != null && !manifest.check(timer))
+                || DecodingFailures.hasCaused(thrown)
+                || (thrown instanceof ConsensusException.Rejected
+                        && Admission.REFUSAL.toUtf8().equals(thrown.getMessage()));
     }
 
     /** Shows the timers at the applied position to the other threads, and sets the alarm. */

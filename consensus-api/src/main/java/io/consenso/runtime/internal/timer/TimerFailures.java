@@ -31,7 +31,7 @@ public final class TimerFailures {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply lane writes
-    void add(Timer timer, long index, Exception thrown) {
+    void add(Timer timer, long index, Exception thrown, boolean isParked) {
         count++;
         if (lines == 0) {
             lane.after(PERIOD_NANOS, () -> {
@@ -42,7 +42,11 @@ public final class TimerFailures {
         String name = ForeignText.quoted(timer.name());
         if (lines < LINES_MAX) {
             lines++;
-            LOG.warn("{}: the timer {} threw at entry {}, and is not repeated", replica, name, index, thrown);
+            String result = isParked
+                    ? "is parked, because its command or a row cannot be decoded. It fires again when a corrected build"
+                            + " raises the version of the group"
+                    : "is not repeated";
+            LOG.warn("{}: the timer {} threw at entry {}, and {}", replica, name, index, result, thrown);
         } else {
             unlogged++;
             last = name + " at entry " + index + ", with " + thrown.getClass().getName();

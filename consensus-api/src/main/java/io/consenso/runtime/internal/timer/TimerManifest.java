@@ -8,45 +8,42 @@ import io.consenso.Codec;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
+import io.consenso.Version;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredTimerManifest;
 import io.consenso.spi.Surroundings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.zip.CRC32C;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Stops a build that cannot decode a timer which an earlier build could decode. Apply lane only.
  *
- * <p>A command is <em>malformed</em> if even the build that set its timer could not decode it. No rollback would help,
- * so such a timer stops nothing, and fails when it fires. The manifest never changes an outcome, so replicas need not
- * agree on it.
+ * <p>It stops only with evidence that a rollback would help. Otherwise, {@link GroupTimers} parks the timer when it
+ * fires. What the manifest knows never changes an outcome, so replicas need not agree on it.
  */
 public final class TimerManifest {
     private static final Logger LOG = ForeignText.logger(TimerManifest.class);
 
-    /** With more timers on disk, a start decodes only the examples, unless one of them fails. */
+    /** How many timers on disk a start decodes, unless one of the examples fails. */
     private static final int SCANNED_MAX = 10_000;
 
     private static final int EXAMPLES_MAX = 256;
     private static final int EXAMPLE_BYTES_MAX = 4 << 10;
-    private static final int MALFORMED_MAX = 10_000;
 
     private final ReplicaContext context;
     private final Codec<?> codec;
     private final Timers timers;
     private final Surroundings surroundings = Surroundings.capture();
     private final Map<Class<?>, Bytes> examples = new LinkedHashMap<>();
-    private final Set<Integer> malformed = new TreeSet<>();
-    private boolean hasMoreMalformed;
+    private boolean areAllDecoded = true;
     private boolean hasWarned;
 
     private TimerManifest(ReplicaContext context, Codec<?> codec, Timers timers) {
@@ -64,10 +61,7 @@ public final class TimerManifest {
 
     /** Records a timer. Call it within the call of the state machine that sets the timer. */
     public void add(Timer timer) {
-        Throwable failure = learn(timer.command());
-        if (failure != null) {
-            addMalformed(timer, failure);
-        }
+        check(timer, false);
     }
 
     /** Decodes a command, and may keep it as an example. Returns the failure of the codec, if any. */
@@ -88,12 +82,19 @@ public final class TimerManifest {
         return null;
     }
 
-    private void addMalformed(Timer timer, Throwable failure) {
-        int checksum = checksum(timer);
-        if (malformed.size() < MALFORMED_MAX) {
-            malformed.add(checksum);
+    /** Returns whether this build can decode the command. Throws if it cannot, but an earlier build could. */
+    boolean check(Timer timer) {
+        return surroundings.call(() -> check(timer, areAllDecoded));
+    }
+
+    private boolean check(Timer timer, boolean isRequired) {
+        Throwable failure = learn(timer.command());
+        if (failure == null) {
+            return true;
+        } else if (isRequired) {
+            throw refusal(timer, failure);
         }
-        hasMoreMalformed |= !malformed.contains(checksum);
+        areAllDecoded = false;
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
@@ -103,75 +104,43 @@ public final class TimerManifest {
                     ForeignText.quoted(timer.name()),
                     failure);
         }
-    }
-
-    /** Throws {@link IllegalArgumentException} if this build cannot decode a timer that is not malformed. */
-    void requireDecodable(Timer timer) {
-        surroundings.runKeepingInterrupt(() -> {
-            Throwable failure = learn(timer.command());
-            if (failure != null && !hasMoreMalformed && !malformed.contains(checksum(timer))) {
-                throw refusal(timer, failure);
-            }
-        });
+        return false;
     }
 
     /** Adds the manifest to a header that already has the timers. */
     public void capture(SnapshotHeader.Builder header) {
         if (header.getTimersCount() == 0 && !header.hasDiskTimers()) {
-            clear();
+            examples.clear();
+            areAllDecoded = true;
             return;
         }
         StoredTimerManifest.Builder stored = header.getTimerManifestBuilder();
-        stored.addAllMalformed(malformed).setHasMoreMalformed(hasMoreMalformed);
+        stored.setAllDecoded(areAllDecoded);
         examples.values().forEach(command -> stored.addExamples(ByteString.copyFrom(command.asByteBuffer())));
     }
 
     /** Checks the restored timers. Throws {@link IllegalArgumentException} if this build would lose one. */
     public void restore(SnapshotHeader header) {
-        clear();
-        StoredTimerManifest stored = header.getTimerManifest();
-        surroundings.runKeepingInterrupt(() -> {
-            if (header.hasTimerManifest()
-                    && header.getDiskTimers().getCount() > SCANNED_MAX
-                    && stored.getExamplesList().stream()
-                            .allMatch(each -> learn(Bytes.wrap(each.toByteArray())) == null)) {
-                malformed.addAll(stored.getMalformedList());
-                hasMoreMalformed = stored.getHasMoreMalformed();
-            } else {
-                // An example alone refuses nothing, because all timers of its class may have fired.
-                scan(header);
-            }
-        });
+        surroundings.runKeepingInterrupt(() -> scan(header));
     }
 
     private void scan(SnapshotHeader header) {
-        Set<Integer> listed = Set.copyOf(header.getTimerManifest().getMalformedList());
-        // Without a manifest, only a higher version shows that this is not the build that set the timers.
-        boolean anyMayBeMalformed = header.hasTimerManifest()
-                ? header.getTimerManifest().getHasMoreMalformed()
-                : context.version().application()
-                        <= EntryCodec.fromProto(header.getVersion()).application();
-        timers.all().forEachOrdered(timer -> {
-            Throwable failure = learn(timer.command());
-            if (failure != null) {
-                if (!anyMayBeMalformed && !listed.contains(checksum(timer))) {
-                    throw refusal(timer, failure);
-                }
-                addMalformed(timer, failure);
-            }
-        });
-    }
-
-    private void clear() {
+        StoredTimerManifest stored = header.getTimerManifest();
         examples.clear();
-        malformed.clear();
-        hasMoreMalformed = false;
-    }
-
-    private static int checksum(Timer timer) {
-        CRC32C crc = new CRC32C();
-        crc.update(timer.command().asByteBuffer());
-        return (int) crc.getValue();
+        // An example alone refuses nothing, because all timers of its class may have fired.
+        boolean hasChanged =
+                stored.getExamplesList().stream().anyMatch(each -> learn(Bytes.wrap(each.toByteArray())) != null);
+        boolean isWhole = hasChanged || header.getDiskTimers().getCount() <= SCANNED_MAX;
+        areAllDecoded = isWhole || stored.getAllDecoded();
+        // Where timers cannot be parked yet, a higher version must suffice as evidence of another build.
+        Version group = EntryCodec.fromProto(header.getVersion());
+        boolean isSuspect = hasChanged
+                || (!Format.PARKED_TIMERS.isPartOf(group) && context.version().application() > group.application());
+        try (Stream<Timer> all = timers.all()) {
+            all.limit(isWhole ? Long.MAX_VALUE : SCANNED_MAX)
+                    .forEachOrdered(timer ->
+                            check(timer, stored.getAllDecoded() || (isSuspect && timer.due() != Timers.PARKED_MILLIS)));
+        }
     }
 
     private static IllegalArgumentException refusal(Timer timer, Throwable failure) {

@@ -145,6 +145,11 @@ final class TimerSet implements TimerStore {
     }
 
     @Override
+    public Stream<Timer> dueAt(long millis, long firstNumber) {
+        return byLogTime.stream().filter(timer -> timer.due() == millis && timer.number() >= firstNumber);
+    }
+
+    @Override
     public Stream<Timer> all() {
         return Stream.concat(byLogTime.stream(), byLeaseTime.stream());
     }

@@ -38,6 +38,9 @@ interface TimerStore {
     /** Returns the timers of each kind in their order. The stream is valid until the next change. */
     Stream<Timer> all();
 
+    /** Returns the timers of the log time that are due at exactly this time, from this number on, like {@link #all}. */
+    Stream<Timer> dueAt(long millis, long firstNumber);
+
     /** Returns at least the first {@code count} timers with this prefix and a name after that one, ordered by name. */
     Iterator<Timer> named(String prefix, @Nullable String after, int count);
 

@@ -32,6 +32,9 @@ public final class Timers {
     /** How many timers of each kind fire in one entry. A lease that only moves to a later end counts too. */
     private static final int PER_ENTRY_MAX = 1_000;
 
+    /** The due time of a parked timer. It is not the largest one, which applications use for "never". */
+    public static final long PARKED_MILLIS = Long.MAX_VALUE - 0xDEAD;
+
     private static final int PAGE_COUNT_MAX = 256;
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -128,6 +131,30 @@ public final class Timers {
         return timer;
     }
 
+    /** Keeps a timer that has just fired, until {@link #resumeParked}. A lease has ended, so it becomes a plain timer. */
+    void park(Timer timer) {
+        reschedule(timer, PARKED_MILLIS);
+    }
+
+    /** Makes the parked timers due, in their order and before the timers that have become due since. */
+    public void resumeParked() {
+        List<Timer> page = parkedFrom(0);
+        while (!page.isEmpty()) {
+            page.forEach(timer -> reschedule(timer, 0));
+            page = parkedFrom(page.get(page.size() - 1).number() + 1);
+        }
+    }
+
+    private List<Timer> parkedFrom(long number) {
+        try (Stream<Timer> parked = set.dueAt(PARKED_MILLIS, number)) {
+            return parked.limit(PAGE_COUNT_MAX).toList();
+        }
+    }
+
+    private void reschedule(Timer timer, long atMillis) {
+        store(new Timer(timer.name(), Kind.LOG_TIME, atMillis, nextNumber++, 0, 0, timer.command()));
+    }
+
     public void beginEntry(@Nullable LeaseStamp stamp) {
         leases.beginEntry(stamp);
         numberLimit = nextNumber;
@@ -172,7 +199,7 @@ public final class Timers {
     /** Returns the log time at which the first timer fires, or {@link Long#MAX_VALUE}. */
     long firstMillis() {
         Timer first = set.first(Kind.LOG_TIME);
-        return first == null ? Long.MAX_VALUE : first.due();
+        return first == null || first.due() == PARKED_MILLIS ? Long.MAX_VALUE : first.due();
     }
 
     /** Returns the {@link LeaseTime} at which a lease needs an entry, or {@link Long#MAX_VALUE}. */

@@ -50,6 +50,8 @@ public enum Format {
     /** Entries carry the parts of a migration, snapshots its progress, and the digest covers a rise of the version. */
     MIGRATIONS(4, options -> true),
 
+    /** A timer that fails because its command or a row cannot be decoded waits for the next version. */
+    PARKED_TIMERS(5, options -> true),
     /** A migration ends only when every member can use its result. */
     CHECKED_MIGRATIONS(5, options -> true),
     /** Members whose difference was accepted continue with one state. */

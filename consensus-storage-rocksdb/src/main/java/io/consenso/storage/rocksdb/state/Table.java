@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
+import io.consenso.internal.codec.DecodingFailures;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Map;
@@ -220,14 +221,22 @@ public final class Table<K, V> {
     }
 
     K decodeKey(byte[] key) {
-        return keys.decode(Bytes.wrap(key));
+        try {
+            return keys.decode(Bytes.wrap(key));
+        } catch (RuntimeException e) {
+            throw DecodingFailures.mark(e);
+        }
     }
 
     /** Decodes a value that a version has stored. */
     V decodeValue(int version, K key, byte[] value) {
-        return conversion == null || version >= conversion.version()
-                ? values.decode(Bytes.wrap(value))
-                : conversion.decode(version, key, value);
+        try {
+            return conversion == null || version >= conversion.version()
+                    ? values.decode(Bytes.wrap(value))
+                    : conversion.decode(version, key, value);
+        } catch (RuntimeException e) {
+            throw DecodingFailures.mark(e);
+        }
     }
 
     Map.Entry<K, V> decode(int version, byte[] key, byte[] value) {
@@ -236,7 +245,7 @@ public final class Table<K, V> {
     }
 
     Map.Entry<K, V> decode(Map.Entry<byte[], byte[]> row) {
-        return Map.entry(decodeKey(row.getKey()), values.decode(Bytes.wrap(row.getValue())));
+        return decode(Integer.MAX_VALUE, row.getKey(), row.getValue());
     }
 
     @Override

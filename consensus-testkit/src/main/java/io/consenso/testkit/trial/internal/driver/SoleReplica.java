@@ -315,9 +315,14 @@ public final class SoleReplica implements AutoCloseable {
         Replica replica = cluster.replica(peer).orElseThrow();
         List<WaitingTimer> page = await("list its timers", node.call(() -> replica.timers("", null)));
         while (!page.isEmpty()) {
-            page.forEach(timer -> timers.put(
-                    timer.name(),
-                    new Waiting(new Outcome.Timer(timer.millis(), timer.command(), timer.isLease()), timeMillis())));
+            // No clock reaches a parked timer, or one that is set for "never".
+            page.stream()
+                    .filter(timer -> timer.millis() < Long.MAX_VALUE / 2)
+                    .forEach(timer -> timers.put(
+                            timer.name(),
+                            new Waiting(
+                                    new Outcome.Timer(timer.millis(), timer.command(), timer.isLease()),
+                                    timeMillis())));
             String last = page.get(page.size() - 1).name();
             page = await("list its timers", node.call(() -> replica.timers("", last)));
         }

@@ -106,7 +106,8 @@ class UndecodableTimersTest extends RemindersTest {
     }
 
     @Test
-    void withoutAManifestOnlyAHigherVersionIsRefused() {
+    void withoutAManifestOrParkingOnlyAHigherVersionIsRefused() {
+        options.libraryVersion(4);
         machines = any -> new Reminders.OnDisk(1);
         PeerId peer = start(1);
         execute(peer, "plan a 2 30000 0");
