@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.internal.codec.DecodingFailures;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.state.rows.DepthSafeCodec;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Map;
 import java.util.Objects;

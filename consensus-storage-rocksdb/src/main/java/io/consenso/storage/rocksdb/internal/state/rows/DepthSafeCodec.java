@@ -1,12 +1,12 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.state.rows;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
 
 /** Turns an overflow of the stack into an exception. A codec changes no state, so the replica need not halt. */
-record DepthSafeCodec<T>(Codec<T> codec) implements Codec<T> {
+public record DepthSafeCodec<T>(Codec<T> codec) implements Codec<T> {
     @Override
     public Bytes encode(T value) {
         try {
