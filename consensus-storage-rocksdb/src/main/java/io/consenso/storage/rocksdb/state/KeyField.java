@@ -105,8 +105,9 @@ record KeyField(
                     int position = (int) readSigned(in, 2);
                     long hash = readSigned(in, 2);
                     if (position < 0 || position >= constants.length || hash != hashes[position]) {
-                        throw new IllegalArgumentException("a key has another constant at position " + position + " of "
-                                + type.getName() + "; add constants only at the end, and rename none");
+                        throw new IllegalArgumentException(
+                                "a key has another constant at position " + position + " of " + type.getName()
+                                        + "; add constants only at the end, and give a renamed one a @KeyName");
                     }
                     return constants[position];
                 });

@@ -15,21 +15,26 @@ import io.consenso.storage.rocksdb.internal.state.manifest.Encodings;
 import io.consenso.storage.rocksdb.internal.state.manifest.ManifestComparison;
 import io.consenso.storage.rocksdb.internal.state.manifest.ManifestFile;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import io.consenso.storage.rocksdb.proto.StateManifest;
 import io.consenso.storage.rocksdb.proto.StateManifest.Encoding;
 import io.consenso.storage.rocksdb.proto.StateManifest.Step;
 import io.consenso.storage.rocksdb.proto.StateManifest.Steps;
-import io.consenso.storage.rocksdb.proto.StateManifest.StoredIndex;
 import io.consenso.storage.rocksdb.proto.StateManifest.StoredTable;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 
 /**
@@ -40,6 +45,9 @@ import org.slf4j.Logger;
 final class Manifest {
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
     private static final int SAMPLE_ROWS = 8;
+
+    /** Keeps a rollback quick. A later row with an unknown name is not misread, because decoding it fails. */
+    private static final long UNUSED_ROWS_MAX = 100_000;
 
     private final StateDatabase database;
     private final IndexedBatch batch;
@@ -65,12 +73,10 @@ final class Manifest {
         stored = found.toBuilder();
     }
 
-    /** Throws unless this build can use the rows of a version. Writes the batch. */
+    /** Throws unless this build can use the rows of a snapshot with this version. Writes the batch. */
     void require(int version) {
         List<Table<?, ?>> tables = KeyMarks.tablesOf(version, declared, plan.steps());
-        tables.forEach(table -> new KeyMarks(database, batch).require(table, version));
-        batch.write();
-        StateManifest own = describe(tables, version);
+        StateManifest own = requireKeysAndSteps(tables, version, (to, table) -> isPending(to, table, version));
         for (Difference difference : ManifestComparison.compare(stored.build(), own)) {
             if (!isHarmless(difference, tables, version)) {
                 refuse(difference, version, isCertain(difference.subject(), difference.name()));
@@ -80,7 +86,89 @@ final class Manifest {
             requireSample(table, Subject.KEYS, version);
             requireSample(table, Subject.VALUES, version);
         }
+        database.familyNames(null).stream()
+                .filter(name -> ColumnFamilies.isTable(name) && !own.containsTables(name))
+                .forEach(name -> requireNoRename(name, tables, own, version));
         adopt(own, version);
+    }
+
+    /**
+     * Throws if the migration that has just ended had other steps than this build. It judges no row, so it cannot halt a
+     * member that has confirmed the last part. Writes the batch.
+     */
+    void requireLoggedSteps(int version) {
+        List<Table<?, ?>> tables = KeyMarks.tablesOf(version, declared, plan.steps());
+        // A build must keep the steps of a log that it reads, so a missing one was not deleted on purpose.
+        adopt(requireKeysAndSteps(tables, version, (to, table) -> to == version), version);
+    }
+
+    /** Returns the description of this build. */
+    private StateManifest requireKeysAndSteps(
+            List<Table<?, ?>> tables, int version, BiPredicate<Integer, String> isSameFunction) {
+        tables.forEach(table -> new KeyMarks(database, batch).require(table, version));
+        batch.write();
+        StateManifest own = describe(tables, version);
+        ManifestComparison.compareSteps(stored.build(), own, version, isSameFunction).stream()
+                .filter(difference -> !isHarmless(difference, tables, version))
+                .forEach(difference -> refuse(difference, version, true));
+        return own;
+    }
+
+    /** Returns whether a step above the version has the function with which an earlier migration has replaced a table. */
+    private boolean isPending(int earlier, String table, int version) {
+        int recorded = stored.getMigrationsOrThrow(earlier).getFingerprintsOrDefault(table, 0);
+        return recorded != 0
+                && plan.steps().keySet().stream()
+                        .anyMatch(to -> to > version && fingerprints(to).getOrDefault(table, 0) == recorded);
+    }
+
+    private Map<String, Integer> fingerprints(int version) {
+        Map<String, Integer> byTable = new TreeMap<>();
+        for (MigrationStep step : plan.steps().getOrDefault(version, List.of())) {
+            Table<?, ?> source = step.source();
+            if (source != null
+                    && source.name().equals(step.target().name())
+                    && Encodings.isSafeToTry(
+                            source.keyCodec().codec(),
+                            source.keyLayout(),
+                            step.target().keyCodec().codec())
+                    && Encodings.isSafeToTry(
+                            source.valueCodec().codec(),
+                            "",
+                            step.target().valueCodec().codec())) {
+                var checksum = new CRC32C();
+                sample(source.name()).forEach(row -> failure(() -> addChanges(step, row, checksum)));
+                byTable.put(source.name(), (int) checksum.getValue());
+            }
+        }
+        return byTable;
+    }
+
+    private static void addChanges(MigrationStep step, Map.Entry<byte[], byte[]> row, CRC32C checksum) {
+        for (Row derived : step.derive(row.getKey(), row.getValue())) {
+            if (!Arrays.equals(derived.key, row.getKey()) || !Arrays.equals(derived.value, row.getValue())) {
+                checksum.update(derived.key);
+                checksum.update(Objects.requireNonNull(derived.value));
+            }
+        }
+    }
+
+    private void requireNoRename(String missing, List<Table<?, ?>> tables, StateManifest own, int version) {
+        var sample = sample(missing);
+        for (Table<?, ?> table : tables) {
+            if (ManifestComparison.mayRename(stored.build(), own, version, missing, table.name())
+                    && failures(table, Subject.KEYS, sample).isEmpty()
+                    && failures(table, Subject.VALUES, sample).isEmpty()
+                    && rows(missing).findFirst().isPresent()) {
+                String text = "the table " + missing + " has rows, but this build declares " + table + " in its place";
+                refuse(new Difference(Subject.TABLE, missing, Condition.EMPTY, text), version, true);
+            }
+        }
+        if (!sample.isEmpty()) {
+            LOG.warn(
+                    "This build does not declare the table {}. Its rows stay until MigrationStep.drop removes them",
+                    missing);
+        }
     }
 
     private static void refuse(Difference difference, int version, boolean isCertain) {
@@ -96,7 +184,7 @@ final class Manifest {
         return switch (subject) {
             case KEYS -> !table.getKeys().getHasUnreadableRows();
             case VALUES -> !table.getValues().getHasUnreadableRows() && !convertsWithoutSteps;
-            case TABLE, INDEX, STEP -> true;
+            default -> true;
         };
     }
 
@@ -105,16 +193,18 @@ final class Manifest {
         if (difference.condition() == Condition.EMPTY) {
             return rows(name).findFirst().isEmpty();
         }
-        LOG.info("The declaration of {} has changed, so all of its rows are checked", name);
+        LOG.info("The declaration of {} has changed, so its rows are checked", name);
+        long rowsMax = difference.condition() == Condition.UNUSED ? UNUSED_ROWS_MAX : Long.MAX_VALUE;
         if (difference.subject() == Subject.INDEX) {
             return plan.indexesOf(version).stream()
                     .filter(index -> index.family().equals(name))
                     .allMatch(index -> new IndexMarks(batch)
-                            .hasEntries(index, rows(index.table().name())));
+                            .hasEntries(index, rows(index.table().name()).limit(rowsMax)));
         }
         return tables.stream()
                 .filter(table -> table.name().equals(name))
                 .allMatch(table -> rows(name)
+                        .limit(rowsMax)
                         .allMatch(row -> failure(table, difference.subject(), difference.condition(), row)
                                 .isEmpty()));
     }
@@ -123,31 +213,25 @@ final class Manifest {
         return database.canScan(table, KeyRange.ALL) ? batch.scan(table, KeyRange.ALL) : Stream.empty();
     }
 
-    /**
-     * Tries a codec on the rows that the former build could read. Without a manifest, that build may have failed as well,
-     * so only JSON that fits no row at either end of the table is refused.
-     */
+    private List<Map.Entry<byte[], byte[]>> sample(String table) {
+        return database.sample(table, SAMPLE_ROWS);
+    }
+
+    /** Tries a codec on the rows that the former build could read. Without a manifest, that build may have failed too. */
     private void requireSample(Table<?, ?> table, Subject subject, int version) {
         String name = table.name();
         boolean isKnown = stored.containsTables(name);
-        StoredTable described = stored.getTablesOrDefault(name, describe(table));
+        StoredTable described = stored.getTablesOrDefault(name, StoredTable.getDefaultInstance());
         Encoding encoding = subject == Subject.KEYS ? described.getKeys() : described.getValues();
-        if (encoding.getHasUnreadableRows()) {
-            return;
-        }
-        var sample = new ArrayList<>(database.sample(name, false, isKnown ? encoding.getSampledRows() : SAMPLE_ROWS));
-        if (!isKnown) {
-            sample.addAll(database.sample(name, true, SAMPLE_ROWS));
-        }
-        List<String> failures = failures(table, subject, sample);
-        if (!failures.isEmpty()) {
+        List<String> failures =
+                failures(table, subject, database.sample(name, isKnown ? encoding.getSampledRows() : SAMPLE_ROWS));
+        if (!failures.isEmpty() && !encoding.getHasUnreadableRows()) {
             String text = "this build cannot read the stored " + (subject == Subject.KEYS ? "keys" : "values") + " of "
                     + name + " (" + failures.get(0) + ")";
-            boolean hasChanged = isKnown || (encoding.getTypesCount() > 0 && failures.size() == sample.size());
             refuse(
                     new Difference(subject, name, Condition.DECODES, text),
                     version,
-                    hasChanged && isCertain(subject, name));
+                    isKnown && isCertain(subject, name));
         }
     }
 
@@ -166,30 +250,29 @@ final class Manifest {
     }
 
     private static <T> Optional<String> failure(Codec<T> codec, Bytes bytes, boolean needsSameBytes) {
-        try {
+        return failure(() -> {
             T value = codec.decode(bytes);
-            return needsSameBytes && !codec.encode(value).equals(bytes)
-                    ? Optional.of("it encodes them as other bytes")
-                    : Optional.empty();
-        } catch (VirtualMachineError e) {
-            throw e;
+            if (needsSameBytes && !codec.encode(value).equals(bytes)) {
+                throw new IllegalArgumentException("the codec now writes other bytes");
+            }
+        });
+    }
+
+    private static Optional<String> failure(Runnable ofApplication) {
+        try {
+            ofApplication.run();
+            return Optional.empty();
         } catch (Throwable t) {
-            // A codec for keys that are never scanned may have a stub that throws an Error.
+            // A codec may be a stub that throws an Error, or run out of memory because it misreads a length.
             return Optional.of(ForeignText.quoted(t.toString()));
         }
     }
 
     private void adopt(StateManifest own, int version) {
-        stored.build().getTablesMap().forEach((name, table) -> {
-            if (!own.containsTables(name) && !table.getIsUndeclared()) {
-                stored.putTables(name, table.toBuilder().setIsUndeclared(true).build());
-                if (!database.sample(name, false, 1).isEmpty()) {
-                    LOG.warn(
-                            "This build does not declare the table {}. Its rows stay until MigrationStep.drop removes them",
-                            name);
-                }
-            }
-        });
+        stored.build()
+                .getTablesMap()
+                .forEach((name, table) -> stored.putTables(
+                        name, table.toBuilder().setIsUndeclared(true).build()));
         stored.putAllTables(own.getTablesMap()).clearIndexes().putAllIndexes(own.getIndexesMap());
         own.getMigrationsMap().forEach((to, steps) -> {
             if (to <= version) {
@@ -205,10 +288,9 @@ final class Manifest {
 
     /** Records the steps of a migration in the log, which does not say with which codecs they have written. */
     void afterMigration(MigrationLayout layout) {
-        Steps steps = stepsOf(layout);
-        stored.putMigrations(layout.version(), steps).clearIndexes();
-        steps.getStepsList()
-                .forEach(step -> stored.removeTables(step.getSource()).removeTables(step.getTarget()));
+        Steps steps = stepsOf(layout, table -> true);
+        stored.putMigrations(layout.version(), steps);
+        steps.getStepsList().forEach(step -> stored.removeTables(step.getTarget()));
     }
 
     /** Forgets everything, because a stream has replaced the rows. */
@@ -220,7 +302,7 @@ final class Manifest {
     void write(Path capture, int version) {
         StateManifest.Builder manifest = stored.build().toBuilder();
         for (Table<?, ?> table : KeyMarks.tablesOf(version, declared, plan.steps())) {
-            var sample = database.sample(table.name(), false, SAMPLE_ROWS);
+            var sample = sample(table.name());
             StoredTable.Builder entry = describe(table).toBuilder();
             entry.getKeysBuilder()
                     .setSampledRows(sample.size())
@@ -231,6 +313,13 @@ final class Manifest {
                             !failures(table, Subject.VALUES, sample).isEmpty());
             manifest.putTables(table.name(), entry.build());
         }
+        stored.getMigrationsMap()
+                .forEach((to, steps) -> manifest.putMigrations(
+                        to,
+                        steps.toBuilder()
+                                .clearFingerprints()
+                                .putAllFingerprints(fingerprints(to))
+                                .build()));
         try {
             ManifestFile.write(capture, manifest.build());
         } catch (IOException e) {
@@ -241,15 +330,13 @@ final class Manifest {
     private StateManifest describe(List<Table<?, ?>> tables, int version) {
         StateManifest.Builder own = StateManifest.newBuilder();
         tables.forEach(table -> own.putTables(table.name(), describe(table)));
-        for (TableIndex<?, ?, ?> index : plan.indexesOf(version)) {
-            own.putIndexes(
-                    index.family(),
-                    StoredIndex.newBuilder()
-                            .setLayout(index.fields().layout())
-                            .setIsUnique(index.isUnique())
-                            .build());
-        }
-        plan.steps().forEach((to, steps) -> own.putMigrations(to, stepsOf(MigrationLayout.of(to, steps))));
+        plan.indexesOf(version)
+                .forEach(index -> own.putIndexes(index.family(), index.fields().layout()));
+        // Whether a table was dropped makes no difference to a build that does not declare it.
+        plan.steps()
+                .forEach((to, steps) -> own.putMigrations(
+                        to,
+                        stepsOf(MigrationLayout.of(to, steps), table -> to > version || own.containsTables(table))));
         return own.build();
     }
 
@@ -261,14 +348,14 @@ final class Manifest {
     }
 
     /** Leaves out the steps for indexes, because {@link IndexMarks} knows which of those are complete. */
-    private static Steps stepsOf(MigrationLayout layout) {
+    private static Steps stepsOf(MigrationLayout layout, Predicate<String> includesDrop) {
         Steps.Builder steps = Steps.newBuilder();
         layout.passes().stream()
                 .filter(pass -> !pass.fillsIndex())
                 .forEach(pass -> steps.addSteps(
                         Step.newBuilder().setSource(pass.source()).setTarget(pass.target())));
         layout.drops().stream()
-                .filter(ColumnFamilies::isTable)
+                .filter(includesDrop.and(ColumnFamilies::isTable))
                 .forEach(table -> steps.addSteps(Step.newBuilder().setTarget(table)));
         return steps.build();
     }

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * If a step replaces a table, the indexes of that table are filled anew from its result.
  *
  * <p>The functions must depend only on their arguments. They run on the leader, and each replica tries them on a few
- * rows when it opens its state. If one throws on the leader, the migration stops until a corrected build leads. Rows
+ * rows when it opens its state or takes a snapshot.
+ *
+ * <p>If a function throws on the leader, the migration stops until a corrected build leads. Rows
  * that are already converted stay, unless that build has other steps, cannot read those rows, or computes other index
  * entries for them. In these cases, the migration starts over.
  *

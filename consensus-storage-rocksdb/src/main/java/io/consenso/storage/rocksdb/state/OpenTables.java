@@ -185,7 +185,7 @@ final class OpenTables {
         if (hasMigrated) {
             hasMigrated = false;
             checks.clear();
-            manifest.require(raised);
+            manifest.requireLoggedSteps(raised);
             indexes.requireUsable(batch);
         }
         try {

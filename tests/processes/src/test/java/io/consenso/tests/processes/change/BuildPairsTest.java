@@ -67,6 +67,9 @@ class BuildPairsTest {
         // Most stops are clean, because a replay of the log would reveal many mistakes by itself.
         boolean stopsCleanly = simulation.seed() % 3 != 0;
         return new Rollout.Plan(
-                Protocol.values()[combination % 2], combination >= 2, stopsCleanly, random.nextBoolean());
+                combination % 2 == 0 ? Protocol.RAFT : Protocol.PAXOS,
+                combination >= 2,
+                stopsCleanly,
+                random.nextBoolean());
     }
 }

@@ -98,6 +98,16 @@ final class Changes {
         careless(
                 "retype a field of a row",
                 RELEASED.replace("String note", "List<String> note").replace("\"thanks\"", "List.of($0)"));
+        guided(
+                "convert a table in both directions",
+                RELEASED.declare("record OldOrder(int customer, int price, State state) {}")
+                        .replace("record Order(int customer, ", "$0@JsonProperty(\"cost\") ")
+                        .replace(
+                                "Jackson2Codec.of(Order.class)",
+                                "Jackson2Codec.of(OldOrder.class)).convertedIn(2, $0,"
+                                        + " (id, o) -> new Order(o.customer(), o.price(), o.state()),"
+                                        + " (id, o) -> new OldOrder(o.customer(), o.price(), o.state())")
+                        .withVersion(2));
         careless("widen a field of a row", RELEASED.replace("int amount", "long amount"));
     }
 

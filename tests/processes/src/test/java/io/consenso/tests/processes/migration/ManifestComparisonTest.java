@@ -13,7 +13,6 @@ import io.consenso.storage.rocksdb.internal.state.manifest.ManifestComparison;
 import io.consenso.storage.rocksdb.proto.StateManifest;
 import io.consenso.storage.rocksdb.proto.StateManifest.Step;
 import io.consenso.storage.rocksdb.proto.StateManifest.Steps;
-import io.consenso.storage.rocksdb.proto.StateManifest.StoredIndex;
 import io.consenso.storage.rocksdb.proto.StateManifest.StoredTable;
 import java.util.List;
 import java.util.Set;
@@ -73,21 +72,19 @@ class ManifestComparisonTest {
                 Arguments.of(json(Row.class), json(Annotated.class), ""),
                 Arguments.of(json(Tree.class), json(KeptTree.class), ""),
                 Arguments.of(json(Tree.class), json(OtherTree.class), "VALUES DECODES"),
-                Arguments.of(json(Added.class), json(Row.class), "VALUES DECODES"),
+                Arguments.of(json(Added.class), json(Row.class), "VALUES UNUSED"),
                 Arguments.of(json(Row.class), json(Renamed.class), "VALUES DECODES"),
-                Arguments.of(json(Row.class), json(LostConstant.class), "VALUES DECODES"),
-                Arguments.of(json(Row.class), json(Wider.class), "VALUES DECODES"),
+                Arguments.of(json(Row.class), json(LostConstant.class), "VALUES UNUSED"),
+                Arguments.of(json(Row.class), json(Wider.class), ""),
                 Arguments.of(json(Wider.class), json(Row.class), "VALUES SAME_BYTES"),
                 Arguments.of(json(Row.class), json(Unordered.class), "VALUES SAME_BYTES"),
                 Arguments.of(json(Row.class), json(Boxed.class), "VALUES EMPTY"),
                 Arguments.of(table("t", Codec.LONG), table("t", Codec.UTF8), "VALUES EMPTY"),
                 Arguments.of(table("t", Codec.LONG), table("t", Codec.BYTES), ""),
                 Arguments.of(table("t", Codec.UTF8), json(Row.class), "VALUES DECODES"),
-                Arguments.of(table("t", Codec.LONG), table("u", Codec.LONG), "TABLE EMPTY"),
-                Arguments.of(table("t", Codec.LONG), table("u", Codec.UTF8), ""),
                 Arguments.of(index("Enum a=X=Y"), index("Enum b=X=Y=Z"), ""),
                 Arguments.of(index("Enum a=X=Y"), index("Enum a=X=Z"), "INDEX SAME_BYTES"),
-                Arguments.of(index("Enum a=X=Y"), index("Enum a=X"), "INDEX SAME_BYTES"),
+                Arguments.of(index("Enum a=X=Y"), index("Enum a=X"), "INDEX UNUSED"),
                 Arguments.of(index("Long a, Long b"), index("Long b, Long a"), "INDEX SAME_BYTES"),
                 Arguments.of(drop(2, "t"), drop(2, "u"), "STEP EMPTY"),
                 Arguments.of(drop(2, "t"), drop(3, "u"), ""));
@@ -96,7 +93,9 @@ class ManifestComparisonTest {
     @ParameterizedTest(name = "{index}: {2}")
     @MethodSource("changes")
     void aChangeHasItsCondition(StateManifest stored, StateManifest declared, String expected) {
-        List<String> found = ManifestComparison.compare(stored, declared).stream()
+        List<String> found = Stream.concat(
+                        ManifestComparison.compare(stored, declared).stream(),
+                        ManifestComparison.compareSteps(stored, declared, 2, (to, table) -> true).stream())
                 .map(difference -> difference.subject() + " " + difference.condition())
                 .toList();
 
@@ -114,8 +113,7 @@ class ManifestComparisonTest {
     }
 
     private static StateManifest index(String layout) {
-        var index = StoredIndex.newBuilder().setLayout(layout);
-        return StateManifest.newBuilder().putIndexes("t#i", index.build()).build();
+        return StateManifest.newBuilder().putIndexes("t#i", layout).build();
     }
 
     private static StateManifest drop(int version, String table) {

@@ -174,6 +174,29 @@ class ManifestTest {
     }
 
     @Test
+    void aRenumberedStepNeedsItsFormerVersion() {
+        Supplier<Machine<?, ?>> first = () -> priced(MigrationStep.convert(2, PRICES, PRICES, (id, n) -> 100 * n));
+        followAdvice(
+                first,
+                () -> priced(MigrationStep.convert(3, PRICES, PRICES, (id, n) -> 100 * n)),
+                "keep the step in its former version",
+                first);
+    }
+
+    @Test
+    void aNewRowTypeNeedsAConversion() {
+        Codec<Plain> plain = Jackson2Codec.of(Plain.class);
+        Codec<Other> other = Jackson2Codec.of(Other.class);
+        Table<Long, Other> table = Table.of("t", Codec.LONG, plain)
+                .convertedIn(3, other, (id, old) -> new Other(old.id()), (id, row) -> new Plain(row.number()));
+        followAdvice(
+                () -> valued(plain, Plain::new),
+                () -> valued(other, Other::new),
+                "convertedIn",
+                () -> new Machine<>(table, id -> Map.entry(id, new Other(id)), table.prefix(MIDDLE), List.of()));
+    }
+
+    @Test
     void aFieldCanBeRemovedUnlessARowHasIt() throws IOException {
         Codec<Flagged> flagged = Jackson2Codec.of(Flagged.class);
         Machine<?, ?> former = valued(Jackson2Codec.of(Plain.class), Plain::new);
@@ -202,8 +225,6 @@ class ManifestTest {
         Files.delete(accounts.resolve("consenso.manifest"));
 
         assertThatThrownBy(() -> indexed(Renamed.class).open(orders)).hasMessageContaining("@KeyName");
-        assertThatThrownBy(() -> keyed("t", Other.class, Other::new).open(accounts))
-                .hasMessageContaining("@JsonProperty");
         assertReads(indexed(Kept.class), orders);
         assertReads(keyed("t", Annotated.class, Annotated::new), accounts);
     }

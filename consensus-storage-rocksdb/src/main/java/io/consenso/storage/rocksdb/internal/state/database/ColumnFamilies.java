@@ -109,7 +109,7 @@ public final class ColumnFamilies {
     }
 
     /** Returns the sorted names of the tables and shadows of a snapshot. */
-    List<String> names(ReadOptions snapshot) {
+    List<String> names(@Nullable ReadOptions snapshot) {
         return of(snapshot).keySet().stream()
                 .filter(name -> isTable(name) || isShadow(name))
                 .sorted()

@@ -106,16 +106,16 @@ record ScanBatch(List<Map.Entry<byte[], byte[]>> rows, End end) {
     }
 
     /** See {@link StateDatabase#sample}. The status of the iterator is ignored on purpose. */
-    static List<Map.Entry<byte[], byte[]>> sample(RocksDB db, ColumnFamilyHandle family, boolean fromEnd, int rowsMax) {
+    static List<Map.Entry<byte[], byte[]>> sample(RocksDB db, ColumnFamilyHandle family, int rowsMax) {
         List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
         try (var reads = new ReadOptions();
                 RocksIterator iterator = db.newIterator(
                         family,
                         reads.setTotalOrderSeek(true).setFillCache(false).setMaxSkippableInternalKeys(10_000))) {
-            Runnable seek = fromEnd ? iterator::seekToLast : iterator::seekToFirst;
-            Runnable step = fromEnd ? iterator::prev : iterator::next;
             long bytes = 0;
-            for (seek.run(); iterator.isValid() && rows.size() < rowsMax && bytes < BYTES; step.run()) {
+            for (iterator.seekToFirst();
+                    iterator.isValid() && rows.size() < rowsMax && bytes < BYTES;
+                    iterator.next()) {
                 byte[] value = iterator.value();
                 rows.add(Map.entry(iterator.key(), value));
                 bytes += value.length;

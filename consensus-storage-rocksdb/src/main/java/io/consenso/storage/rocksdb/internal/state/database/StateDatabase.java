@@ -168,7 +168,7 @@ public final class StateDatabase {
     }
 
     /** Returns the sorted names of the shadows and tables of a snapshot, also of those that this build does not name. */
-    public List<String> familyNames(ReadOptions snapshot) {
+    public List<String> familyNames(@Nullable ReadOptions snapshot) {
         return call(() -> families.names(snapshot));
     }
 
@@ -237,15 +237,15 @@ public final class StateDatabase {
     }
 
     /**
-     * Returns the first or the last rows of a table, as far as they are cheap to read. It stops at many tombstones, and
+     * Returns the first rows of a table, as far as they are cheap to read. It stops at many tombstones, and
      * at a damaged block, which it leaves to the checks that can repair the state.
      */
-    public List<Map.Entry<byte[], byte[]>> sample(String table, boolean fromEnd, int rowsMax) {
+    public List<Map.Entry<byte[], byte[]>> sample(String table, int rowsMax) {
         return call(() -> {
             ColumnFamilyHandle handle = families.find(null, table);
             return handle == null || !canScan(table, KeyRange.ALL.descending())
                     ? List.of()
-                    : ScanBatch.sample(db, handle, fromEnd, rowsMax);
+                    : ScanBatch.sample(db, handle, rowsMax);
         });
     }
 

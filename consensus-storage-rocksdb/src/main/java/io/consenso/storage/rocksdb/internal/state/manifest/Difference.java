@@ -16,10 +16,11 @@ public record Difference(Subject subject, String name, Condition condition, Stri
         KEYS("keep the stored names with @JsonProperty or @JsonTypeName, or keep the former Table and declare"
                 + " MigrationStep.fill from it to the new one"),
         VALUES("keep the stored names with @JsonProperty or @JsonTypeName, or keep the former Table and declare"
-                + " MigrationStep.convert from it to the new one"),
+                + " convertedIn or MigrationStep.convert"),
         INDEX("keep the order of fields and constants, and the former name of a constant with @KeyName, or keep the"
                 + " former index and declare MigrationStep.index with a new one"),
-        STEP("declare the step");
+        STEP("declare the step"),
+        REPEATED_STEP("keep the step in its former version; to run it twice, also declare it");
 
         private final String remedy;
 
@@ -30,6 +31,8 @@ public record Difference(Subject subject, String name, Condition condition, Stri
 
     /** What makes a difference harmless, from the weakest condition to the strongest. */
     public enum Condition {
+        /** The build only lacks names, as after a rollback, and the rows that are checked do not use them. */
+        UNUSED,
         /** The build can decode every row. */
         DECODES,
         /** The build would write the stored bytes for every row. */

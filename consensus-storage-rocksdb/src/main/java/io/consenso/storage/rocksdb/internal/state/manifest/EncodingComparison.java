@@ -47,10 +47,12 @@ final class EncodingComparison {
                         "the codec " + stored.getCodec(),
                         declared.getCodec());
             }
-        } else if (!Encodings.covers(declared.getLayout(), stored.getLayout())) {
-            add(Condition.SAME_BYTES, "the fields (" + stored.getLayout() + ")", "(" + declared.getLayout() + ")");
         } else if (stored.getTypesCount() > 0) {
             compareTypes(0, 0, "$", false);
+        } else {
+            Encodings.conditionOf(declared.getLayout(), stored.getLayout())
+                    .ifPresent(condition -> add(
+                            condition, "the fields (" + stored.getLayout() + ")", "(" + declared.getLayout() + ")"));
         }
         return Optional.ofNullable(strongest);
     }
@@ -68,7 +70,9 @@ final class EncodingComparison {
     private void compareTypes(int storedPosition, int declaredPosition, String path, boolean isField) {
         JsonType before = stored.getTypes(storedPosition);
         JsonType now = declared.getTypes(declaredPosition);
-        if (!before.getKind().equals(now.getKind())) {
+        if (subject == Subject.VALUES && widens(before.getKind(), now.getKind())) {
+            return;
+        } else if (!before.getKind().equals(now.getKind())) {
             add(
                     conditionOf(before.getKind(), now.getKind(), isField),
                     "the type " + before.getKind() + " at " + path,
@@ -83,8 +87,11 @@ final class EncodingComparison {
                             now.getKind().equals("object"));
                 } else {
                     // The codecs fail at a name that they do not know.
+                    boolean onlyLacks = before.getMembersMap()
+                            .keySet()
+                            .containsAll(now.getMembersMap().keySet());
                     add(
-                            Condition.DECODES,
+                            onlyLacks ? Condition.UNUSED : Condition.DECODES,
                             "the name '" + name + "' at " + path,
                             "only " + now.getMembersMap().keySet());
                 }
@@ -99,9 +106,11 @@ final class EncodingComparison {
             // Both zero and null are left out, so one would be read as the other, with the same bytes.
             return Condition.EMPTY;
         }
-        boolean widens =
-                WIDENINGS.stream().anyMatch(row -> row.contains(before) && row.indexOf(before) < row.indexOf(now));
-        return widens ? Condition.DECODES : Condition.SAME_BYTES;
+        return Condition.SAME_BYTES;
+    }
+
+    private static boolean widens(String before, String now) {
+        return WIDENINGS.stream().anyMatch(row -> row.contains(before) && row.indexOf(before) < row.indexOf(now));
     }
 
     private void add(Condition condition, String before, String now) {

@@ -5,10 +5,12 @@ package io.consenso.storage.rocksdb.internal.state.manifest;
 import io.consenso.Codec;
 import io.consenso.internal.codec.DescribedCodec;
 import io.consenso.internal.codec.StoredType;
+import io.consenso.storage.rocksdb.internal.state.manifest.Difference.Condition;
 import io.consenso.storage.rocksdb.proto.StateManifest.Encoding;
 import io.consenso.storage.rocksdb.proto.StateManifest.JsonType;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,14 +34,22 @@ public final class Encodings {
                 .build();
     }
 
-    /** Returns whether a layout {@linkplain #canRead can read} the stored one, and also has all of its constants. */
-    static boolean covers(String layout, String stored) {
+    /** Returns false if the application would parse the bytes of another format, and might misread a length. */
+    public static boolean isSafeToTry(Codec<?> reader, String layout, Codec<?> writer) {
+        String kind = of(reader, layout).getCodec();
+        return kind.equals("custom") ? reader.equals(writer) : !kind.equals("bytes");
+    }
+
+    /** Returns what the rows must meet if keys with the stored layout get another one; empty if all rows do. */
+    static Optional<Condition> conditionOf(String layout, String stored) {
+        if (!canRead(layout, stored)) {
+            return layout.equals(stored) ? Optional.empty() : Optional.of(Condition.SAME_BYTES);
+        }
         List<List<String>> own = wordsOfFields(layout);
         List<List<String>> other = wordsOfFields(stored);
-        return layout.equals(stored)
-                || (canRead(layout, stored)
-                        && IntStream.range(0, own.size())
-                                .allMatch(i -> own.get(i).size() >= other.get(i).size()));
+        boolean lacksConstants = IntStream.range(0, own.size())
+                .anyMatch(i -> own.get(i).size() < other.get(i).size());
+        return lacksConstants ? Optional.of(Condition.UNUSED) : Optional.empty();
     }
 
     /** Returns whether two layouts differ only in names that have not moved, and in constants at the end of an enum. */
