@@ -117,7 +117,7 @@ final class Rollout {
             awaitReady();
             check(peer, "after its upgrade");
             if (plan.sendsCommands()) {
-                sendCommands(anyMember());
+                sendDuringRollout();
             }
         }
         awaitVersion(next.version());
@@ -125,6 +125,23 @@ final class Rollout {
         restart(anyMember());
         awaitReady();
         finish("after the rollout");
+    }
+
+    /**
+     * A new build that keeps the version number can outvote the last old member. Its replies are final, so going back would
+     * lose them. The rollout then continues, and must end with the right answers.
+     */
+    private void sendDuringRollout() throws Refusal {
+        try {
+            sendCommands(anyMember());
+        } catch (Refusal e) {
+            boolean isOutvoted = next.version() == change.former().version()
+                    && upgraded.size() == 2
+                    && cluster.peers().stream().allMatch(peer -> cluster.isHalted(peer) != upgraded.contains(peer));
+            if (change.followsGuide() || !isOutvoted) {
+                throw e;
+            }
+        }
     }
 
     private void goBack() throws Refusal {
