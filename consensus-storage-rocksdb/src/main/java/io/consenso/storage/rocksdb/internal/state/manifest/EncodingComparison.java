@@ -41,7 +41,9 @@ final class EncodingComparison {
     /** Returns the difference with the strongest condition, which implies those of the others. */
     Optional<Difference> run() {
         if (!stored.getCodec().equals(declared.getCodec())) {
-            if (!declared.getCodec().equals("bytes")) {
+            // Values with a codec of the application are only tried on the first rows, whatever codec has written them.
+            boolean isSampled = subject == Subject.VALUES && declared.getCodec().equals("custom");
+            if (!isSampled && !declared.getCodec().equals("bytes")) {
                 add(
                         mayHold(stored, declared) || mayHold(declared, stored) ? Condition.DECODES : Condition.EMPTY,
                         "the codec " + stored.getCodec(),
