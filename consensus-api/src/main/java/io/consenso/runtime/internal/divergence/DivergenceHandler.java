@@ -34,7 +34,7 @@ final class DivergenceHandler {
             + "; otherwise compare them with local queries, keep the right one, and rebuild the others,"
             + " but keep their directories";
     private static final String ACCEPTED = "haltOnDivergence(false) accepts that, so keep the data;"
-            + " to give all members the state of the leader, complete a rollout with a higher version";
+            + " to give all members one state, complete a rollout with a higher version";
     private static final String NO_ROW = "; a check names no row, so keep the directory to find the cause";
     private static final String REPLAY_ADVICE = "; start the build that has acknowledged it, with the same data."
             + " If this is that build, its state machine is not deterministic, or its snapshot is wrong";

@@ -42,7 +42,7 @@ public final class LeadershipTransfer extends LoopTask {
     /** The preferred leaders that have sent a frame since the last attempt to hand over to them. */
     private final Set<PeerId> untried = new HashSet<>();
 
-    /** When each preferred leader that could not commit may be tried again. */
+    /** When each preferred leader that was passed over may be tried again. */
     private final Map<PeerId, Long> pausedUntil = new HashMap<>();
 
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
@@ -147,8 +147,8 @@ public final class LeadershipTransfer extends LoopTask {
         }
     }
 
-    /** Records that the given leader is about to step down because it cannot commit. */
-    void couldNotCommit(PeerId leader) {
+    /** Suspends the preference for a member that is unfit to lead, for example because it cannot commit. */
+    public void passOver(PeerId leader) {
         if (context.options().preferredLeaders().contains(leader)) {
             pausedUntil.put(leader, context.host().nanoTime() + PAUSE_NANOS);
         }

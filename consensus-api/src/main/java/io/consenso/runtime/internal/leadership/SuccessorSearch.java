@@ -198,7 +198,7 @@ final class SuccessorSearch {
 
     private void noteOffer() {
         isOffered = true;
-        otherVoters().stream().filter(this::isLeader).forEach(transfer::couldNotCommit);
+        otherVoters().stream().filter(this::isLeader).forEach(transfer::passOver);
     }
 
     private boolean hasQuorum() {

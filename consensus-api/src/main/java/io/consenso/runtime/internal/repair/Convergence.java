@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.divergence.DigestComparison;
 import io.consenso.runtime.internal.divergence.RunningDigest;
+import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.snapshot.SnapshotDemand;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -20,11 +21,13 @@ import io.consenso.runtime.proto.ConvergenceStep;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -33,11 +36,13 @@ import org.slf4j.Logger;
  * Loop lane only.
  *
  * <p>When all members run the new build, the leader appends an empty entry, the <em>cut</em>. No old build has applied
- * it. Each member with data then compares its digest with the leader's, runs a {@link StateReplacement} if they differ,
- * and compacts its log beyond the cut. The version rises when all have confirmed that.
+ * it. The leader then collects the digests of all members with data, in rounds. The first round chooses the state: if
+ * more voters share another one, the leader hands over to one of them. In later rounds, each member runs a
+ * {@link StateReplacement} if it differs, and compacts its log beyond the cut. The version rises when all confirm that
+ * in the same round, because a member could fetch a snapshot from a peer that still differs.
  *
  * <p>Nothing is stored but snapshots, and each member has a complete state at all times. So if the leader is lost, the
- * next one begins again with its own state.
+ * next one begins again.
  */
 public final class Convergence extends LoopTask {
     private static final Logger LOG = ForeignText.logger(Convergence.class);
@@ -48,10 +53,17 @@ public final class Convergence extends LoopTask {
     private final RunningDigest digest;
     private final SnapshotDemand demand;
     private final StateReplacement replacement;
+    private final LeadershipTransfer transfer;
     private final boolean acceptsDifferences;
 
-    /** The members that have confirmed the cut of this leader, with their storage ids. */
-    private final Map<PeerId, Long> confirmed = new HashMap<>();
+    /** The answers to the {@link #question}. */
+    private final Map<PeerId, ConvergenceStep> answers = new TreeMap<>();
+
+    /** The question of the current round. It stays the same, so that a member that lags can reach its entry. */
+    private @Nullable ConvergenceStep question;
+
+    /** The members that differed when the state of this leader was chosen. Null until then. */
+    private @Nullable List<PeerId> differing;
 
     /** The cut of this leader, or 0. */
     private long cutIndex;
@@ -62,11 +74,14 @@ public final class Convergence extends LoopTask {
     private long askAtNanos = Long.MIN_VALUE;
     private long warnAtNanos = Long.MIN_VALUE;
 
-    /** The oldest question whose entry is not applied yet. A follower that lags might never reach the newest. */
-    private @Nullable ConvergenceStep early;
-
-    public Convergence(ReplicaLoop<?> loop, DigestComparison digests, SnapshotDemand demand, Repairs<?> repairs) {
+    public Convergence(
+            ReplicaLoop<?> loop,
+            DigestComparison digests,
+            SnapshotDemand demand,
+            Repairs<?> repairs,
+            LeadershipTransfer transfer) {
         super(loop);
+        this.transfer = transfer;
         this.digests = digests;
         this.demand = demand;
         digest = digests.outcomes().digest();
@@ -83,10 +98,11 @@ public final class Convergence extends LoopTask {
         if (target != raised.application()) {
             target = raised.application();
             cutIndex = loop.log().tail().lastIndex() + 1;
-            confirmed.clear();
+            differing = null;
+            endRound();
             warnAtNanos = nowNanos + WARN_NANOS;
             LOG.info(
-                    "{}: all members take its state before the version rises to {}",
+                    "{}: the members agree on one state before the version rises to {}",
                     loop.context().name(),
                     target);
         }
@@ -94,7 +110,7 @@ public final class Convergence extends LoopTask {
         if (!awaited.isEmpty() && nowNanos >= askAtNanos) {
             askAtNanos = nowNanos + ASK_NANOS;
             loop.lane().lane().after(ASK_NANOS, this::announce);
-            ask(awaited);
+            advance();
             warnIfLate(awaited, nowNanos);
         }
         return awaited.isEmpty();
@@ -120,31 +136,83 @@ public final class Convergence extends LoopTask {
     }
 
     private List<PeerId> awaited() {
-        if (!isCompactedTo(cutIndex)) {
-            return List.of(loop.context().self());
-        }
+        return differing != null && !isCompactedTo(cutIndex)
+                ? List.of(loop.context().self())
+                : membersWithout(ConvergenceStep::getConfirmed);
+    }
+
+    /** Returns the members with data that have not given such an answer in this round. */
+    private List<PeerId> membersWithout(Predicate<ConvergenceStep> expected) {
         Membership members = loop.progress().membership();
         return members.members().keySet().stream()
-                .filter(peer -> !peer.equals(loop.context().self()))
-                .filter(peer -> !members.isWitness(peer) && !confirmed.containsKey(peer))
+                .filter(peer -> !members.isWitness(peer))
+                .filter(peer ->
+                        Optional.ofNullable(answers.get(peer)).filter(expected).isEmpty())
                 .toList();
     }
 
-    private void ask(List<PeerId> awaited) {
-        DigestSample own = digest.last();
+    private void advance() {
+        if (question != null && membersWithout(any -> true).isEmpty()) {
+            if (differing == null && membersWithout(ConvergenceStep::hasDigest).isEmpty()) {
+                choose(question.getDigest());
+            }
+            endRound();
+        }
+        if (differing != null) {
+            differing.forEach(transfer::passOver);
+        }
         if (loop.log().tail().lastIndex() < cutIndex) {
             loop.batcher().proposeEmpty();
-        } else if (!isCompactedTo(cutIndex)) {
-            compactTo(cutIndex);
-        } else if (own != null) {
-            ConvergenceStep question = ConvergenceStep.newBuilder()
+        } else if (differing == null || compactTo(cutIndex)) {
+            ask();
+        }
+    }
+
+    private void ask() {
+        DigestSample own = digest.last();
+        if (question == null && own != null && own.index() >= cutIndex) {
+            question = ConvergenceStep.newBuilder()
                     .setEpoch(loop.progress().epoch())
-                    .setCutIndex(cutIndex)
+                    .setCutIndex(differing == null ? 0 : cutIndex)
                     .setIndex(own.index())
                     .setDigest(own.digest())
                     .build();
-            awaited.forEach(peer -> send(peer, question));
+            answers.put(
+                    loop.context().self(),
+                    question.toBuilder().setConfirmed(differing != null).build());
         }
+        if (question != null) {
+            for (PeerId peer : membersWithout(any -> true)) {
+                send(peer, question);
+            }
+        }
+    }
+
+    /** A reply that a majority has computed may have been final, so a single leader must not overrule it. */
+    private void choose(int own) {
+        List<PeerId> most = answers.values().stream()
+                .map(answer -> votersWith(answer.getDigest()))
+                .max(Comparator.comparingInt(List::size))
+                .orElseThrow();
+        if (most.size() <= votersWith(own).size()) {
+            differing = membersWithout(answer -> answer.getDigest() == own);
+        } else if (transfer.isIdle()) {
+            var unused =
+                    transfer.request(most.get(loop.context().host().random().nextInt(most.size())));
+        }
+    }
+
+    private List<PeerId> votersWith(int value) {
+        return answers.entrySet().stream()
+                .filter(answer -> answer.getValue().getDigest() == value)
+                .map(Map.Entry::getKey)
+                .filter(loop.progress().membership()::isVoter)
+                .toList();
+    }
+
+    private void endRound() {
+        question = null;
+        answers.clear();
     }
 
     private void warnIfLate(List<PeerId> awaited, long nowNanos) {
@@ -162,10 +230,12 @@ public final class Convergence extends LoopTask {
         return loop.log().tail().floor().index() >= index;
     }
 
-    private void compactTo(long index) {
-        if (loop.apply().appliedIndex() >= index && !demand.isUrgent()) {
+    /** Returns whether the log is compacted up to this applied entry, and asks for that if it is not. */
+    private boolean compactTo(long index) {
+        if (!isCompactedTo(index) && !demand.isUrgent()) {
             demand.storageAsks();
         }
+        return isCompactedTo(index);
     }
 
     @Override
@@ -181,38 +251,39 @@ public final class Convergence extends LoopTask {
                 || loop.log().stored().peers().isOther(from, envelope.storageId())) {
             return;
         }
-        if (step.getConfirmed()) {
-            if (step.getCutIndex() == cutIndex) {
-                confirmed.put(from, envelope.storageId());
-            }
-        } else if (loop.progress().leader().equals(Optional.of(from)) && !replacement.isRunning()) {
-            ConvergenceStep oldest = early == null ? step : early;
-            early = oldest.getIndex() > loop.apply().appliedIndex() ? oldest : null;
-            if (early == null) {
-                answer(from, oldest, nowNanos);
-            }
+        if (question != null
+                && step.getIndex() == question.getIndex()
+                && step.getCutIndex() == question.getCutIndex()) {
+            answers.put(from, step);
+        } else if (loop.progress().leader().equals(Optional.of(from))
+                && !replacement.isRunning()
+                && step.getIndex() <= loop.apply().appliedIndex()) {
+            answer(from, step, nowNanos);
         }
     }
 
-    private void answer(PeerId leader, ConvergenceStep question, long nowNanos) {
-        OptionalInt own = digest.at(question.getIndex());
-        // A copy needs no comparison, which it would fail again if its replies are not deterministic.
-        boolean isSame =
-                own.equals(OptionalInt.of(question.getDigest())) || replacement.copiedAt() >= question.getCutIndex();
-        if (isSame || (!acceptsDifferences && !digests.outcomes().guard().isStrict())) {
-            // The second case is the default of a plain state machine, whose replies say nothing about its state.
-            confirm(leader, question);
-        } else if (own.isPresent() && acceptsDifferences) {
+    private void answer(PeerId leader, ConvergenceStep asked, long nowNanos) {
+        OptionalInt own = digest.at(asked.getIndex());
+        boolean differs = own.isPresent() && own.getAsInt() != asked.getDigest();
+        ConvergenceStep.Builder answer = asked.toBuilder().clearDigest();
+        own.ifPresent(answer::setDigest);
+        if (asked.getCutIndex() == 0) {
+            if (differs) {
+                // If that leader hands over, it must not get the leadership back during its copy.
+                transfer.passOver(leader);
+            }
+        } else if ((own.isPresent() && !differs) || needsNoComparison(asked.getCutIndex())) {
+            answer.setConfirmed(compactTo(asked.getCutIndex()));
+        } else if (differs && acceptsDifferences) {
             replacement.begin(leader, nowNanos);
         }
+        send(leader, answer.build());
     }
 
-    private void confirm(PeerId leader, ConvergenceStep question) {
-        if (isCompactedTo(question.getCutIndex())) {
-            send(leader, question.toBuilder().setConfirmed(true).build());
-        } else {
-            compactTo(question.getCutIndex());
-        }
+    /** A copy would differ again if replies are not deterministic. By default, a plain state machine may have those. */
+    private boolean needsNoComparison(long cut) {
+        return replacement.copiedAt() >= cut
+                || (!acceptsDifferences && !digests.outcomes().guard().isStrict());
     }
 
     private void send(PeerId to, ConvergenceStep step) {
@@ -241,18 +312,17 @@ public final class Convergence extends LoopTask {
             // An old build is back, and may apply entries after the cut.
             target = 0;
         }
-        confirmed.computeIfPresent(from, (peer, storageId) -> storageId == envelope.storageId() ? storageId : null);
     }
 
     @Override
     protected void onDisconnect(PeerId peer, long nowNanos) {
-        confirmed.remove(peer);
+        answers.remove(peer);
     }
 
     @Override
     protected void onLeader(Progress before, Progress after) {
         target = 0;
-        early = null;
+        endRound();
         replacement.leaderChanged();
     }
 }

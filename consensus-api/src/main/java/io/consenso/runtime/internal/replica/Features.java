@@ -119,7 +119,7 @@ final class Features {
 
     private List<LoopTask> tasks(VersionAgreement versions, OldestVersion oldest, Pacing pacing) {
         var migrationCheck = new MemberCheck(loop, migrations);
-        Convergence convergence = new Convergence(loop, digests, snapshots.demand(), repairs);
+        Convergence convergence = new Convergence(loop, digests, snapshots.demand(), repairs, transfer);
         versions.prepareWith(convergence::prepare);
         return List.of(
                 bootstrap,

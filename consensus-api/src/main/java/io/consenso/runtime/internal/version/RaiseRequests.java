@@ -62,6 +62,10 @@ final class RaiseRequests {
      */
     void advance(Optional<String> ownObstacle, long nowNanos) {
         Version group = loop.apply().version();
+        if (versions.takePreparing() && approved != null) {
+            // Copying a state can take much longer than a request.
+            untilNanos = context.deadline(nowNanos);
+        }
         if (approved != null && group.includes(approved)) {
             end().forEach(call -> context.callbacks().complete(() -> call.complete(group)));
         } else if (!loop.isLeader() || (approved != null && nowNanos >= untilNanos)) {

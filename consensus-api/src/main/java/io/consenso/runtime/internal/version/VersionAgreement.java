@@ -44,6 +44,7 @@ public final class VersionAgreement {
     private Version proposed = Version.FIRST;
 
     private boolean isRefused;
+    private boolean isPreparing;
     private Predicate<Version> preparation = raised -> true;
 
     /** The flags in the last frame of each peer's engine, if the build with the reported version has sent one. */
@@ -78,6 +79,13 @@ public final class VersionAgreement {
     /** Sets the last step before a version is proposed. It is repeated until it returns true. */
     public void prepareWith(Predicate<Version> step) {
         preparation = step;
+    }
+
+    /** Returns whether only that step has held a version back in {@link #next}, since the last call of this method. */
+    boolean takePreparing() {
+        boolean wasPreparing = isPreparing;
+        isPreparing = false;
+        return wasPreparing;
     }
 
     /** Forgets the reports from the founding. */
@@ -186,7 +194,9 @@ public final class VersionAgreement {
         if (reached.includes(common) || awaitsReplay) {
             return Optional.empty();
         }
-        if (!preparation.test(common)) {
+        // This comes last, because it may replace states, and so end the way back to the former build.
+        isPreparing = !preparation.test(common);
+        if (isPreparing) {
             awaitsReplay = true;
             return Optional.empty();
         }

@@ -4,14 +4,22 @@ package io.consenso.tests.runtime.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.client.Client;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.tests.runtime.change.Account.Build;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rollout that accepts other outcomes ends with one state, which a member with a new disk also gets. */
@@ -44,20 +52,114 @@ class ConvergenceTest extends BuildsTest {
     }
 
     @Test
-    void aLeaderThatWasOutvotedIsClearedAfterwards() {
+    void aLeaderThatHasLostAFinalReplyTakesTheStateOfTheMajority() {
+        options.replyAfterSeal(true);
         PeerId odd = begin(3);
-        options.haltOnDivergence(false);
-        restart(cluster.peers(), Build.FIRST, 1);
+        assertThat(add(odd, 100)).isEqualTo(101);
+        run(500);
+        options.haltOnDivergence(false).preferredLeaders(List.of(odd));
         drop(Envelope.Kind.CONVERGENCE);
-        upgrade(odd, Build.ADDS_36, 2);
-        add(odd, 100);
-        run(3_000);
-        cluster.peers().forEach(this::checkpoint);
-        others(odd).forEach(peer -> upgrade(peer, Build.ADDS_36, 2));
+        // Without a snapshot, the new build replays the command and rejects it.
+        upgrade(odd, Build.REJECTS, 2);
+        others(odd).forEach(this::checkpoint);
+        others(odd).forEach(peer -> upgrade(peer, Build.REJECTS, 2));
         lead(odd);
+        assertThat(cluster.machine(odd).balance).isEqualTo(1);
+        drop(Envelope.Kind.SNAPSHOT_CHUNK);
+        run(3_000);
+        long epoch = cluster.status(odd).epoch();
+        run(30_000);
+        assertThat(cluster.status(odd).epoch())
+                .as("a new leader would restart the copy")
+                .isEqualTo(epoch);
+        options.preferredLeaders(List.of());
         simulation.network().unfilter();
 
-        assertThat(convergeAndReplaceADisk()).isEqualTo(37);
+        assertThat(convergeAndReplaceADisk()).isEqualTo(101);
+    }
+
+    @Test
+    void aManualRiseWaitsForALongCopy() {
+        options.autoRaiseVersion(false);
+        begin(3);
+        PeerId leader = rollOutWithCommands();
+        drop(Envelope.Kind.SNAPSHOT_CHUNK);
+        run(2_000);
+        assertThat(cluster.peers()).allMatch(peer -> health(peer).isReady());
+        var raised = node(leader).call(() -> replica(leader).admin().raiseVersion());
+        run(60_000);
+        simulation.network().unfilter();
+
+        assertThat(cluster.await(raised, SOON).application()).isEqualTo(2);
+        convergeAndReplaceADisk();
+    }
+
+    @Test
+    void aSoleMemberRaisesTheVersion() {
+        PeerId only = begin(1);
+        rollOutWithCommands();
+
+        assertThat(cluster.status(only).version().application()).isEqualTo(2);
+        assertAllServe(101);
+    }
+
+    @Test
+    void removingTheOptionTooEarlyHidesNoDifference() {
+        begin(3);
+        rollOutWithCommands();
+        options.haltOnDivergence(true);
+        restart(cluster.peers(), Build.ADDS_36, 2);
+        simulation.network().unfilter();
+        run(10_000);
+        assertThat(cluster.peers()).anyMatch(peer -> !health(peer).isReady());
+
+        options.haltOnDivergence(false);
+        restart(cluster.peers(), Build.ADDS_36, 2);
+        convergeAndReplaceADisk();
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(0, Seeds.share(60));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void eachCommandIsAppliedOnceDespiteCrashesUnderLoad(long seed) {
+        var random = new SplittableRandom(seed);
+        options.servesClients(true).replyAfterSeal(seed % 2 == 0);
+        if (seed % 3 == 0) {
+            beginWithWitness();
+        } else if (seed % 3 == 1) {
+            begin(3);
+        } else {
+            PeerId leader = begin(4);
+            PeerId learner = others(leader).get(0);
+            cluster.await(cluster.changeMembership(leader, members -> members.withLearner(learner, "")), SOON);
+        }
+        rollOutWithCommands();
+        List<Long> before = cluster.peersWithData().stream()
+                .map(peer -> cluster.machine(peer).balance)
+                .toList();
+        Client client = openClient();
+        simulation.network().unfilter();
+
+        List<CompletableFuture<Bytes>> replies = new ArrayList<>();
+        for (int step = 0; step < 200; step++) {
+            replies.add(node(REMOTE).call(() -> client.propose(Bytes.ofUtf8("1000"))));
+            run(random.nextInt(30));
+            PeerId peer = cluster.peer(1 + random.nextInt(cluster.peers().size()));
+            if (!node(peer).isUp()) {
+                cluster.restart(peer);
+            } else if (random.nextInt(15) == 0) {
+                cluster.crash(peer);
+            }
+        }
+        cluster.peers().stream().filter(peer -> !node(peer).isUp()).forEach(cluster::restart);
+        run(1_000);
+
+        assertThat(replies.stream().map(reply -> cluster.await(reply, SOON).toLong() / 1_000))
+                .doesNotHaveDuplicates();
+        assertThat(convergeAndReplaceADisk() - 1_000L * replies.size()).isIn(before);
     }
 
     @Test
