@@ -110,6 +110,13 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
         });
     }
 
+    /** Reports a new version of the application, which usually ends the known differences. Any thread. */
+    void versionRaised() {
+        if (!known().isEmpty()) {
+            submit(() -> search().versionRaised());
+        }
+    }
+
     /** Reports that the snapshot of a peer at this index has replaced the state. Any thread. */
     void copied(long index) {
         submit(() -> {

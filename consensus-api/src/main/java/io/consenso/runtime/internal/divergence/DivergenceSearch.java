@@ -122,6 +122,12 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         judge(false);
     }
 
+    /** Compares again without the usual pause, because a new version has begun the digest anew. */
+    void versionRaised() {
+        backoff.reset();
+        search();
+    }
+
     /** Ends the disputes of this replica, because a snapshot of a peer has replaced its state. */
     public void stateReplaced() {
         ownState = Digests.NONE;

@@ -206,6 +206,9 @@ public final class Outcomes implements StatePart {
             digest.begin();
         }
         useVersion(raised);
+        if (isNewBuild) {
+            comparison.versionRaised();
+        }
     }
 
     /** Ends a call for a version. The comparison begins after the call in the entry that begins the first digest. */
