@@ -174,6 +174,13 @@ public final class MigrationTurn extends LoopTask {
         try {
             return migrations.state().checkProgress(migrations.target());
         } catch (RuntimeException objection) {
+            if (!isChecked() && Format.CHECKED_MIGRATIONS.isPartOf(context.version())) {
+                // Members with the former build cannot be asked, and would halt on the result of this one.
+                throw new IllegalStateException(
+                        "starting over needs version 5 of the library; run the corrected build on all members, and let"
+                                + " the version rise: " + objection,
+                        objection);
+            }
             // The next part may start over. If it does not, this member objects again before the end.
             return !migrations.haltIfDiskFailed();
         }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,27 +100,39 @@ final class DerivedRows {
     }
 
     /**
-     * Throws {@link MismatchException} unless this build can use what a pass has derived from a source row. It must compute
-     * the same entries for an index. The rows of a table only have to be readable, because no command converts them again.
+     * Throws {@link MismatchException} unless this build can use what a pass has derived from a source row. It must be able to
+     * read the rows, and to index them. If commands repeat the step, it must also compute the same rows.
      */
-    void requireUsable(int pass, byte[] key, byte @Nullable [] value) {
+    void requireUsable(int pass, byte[] key, Supplier<byte @Nullable []> value) {
         MigrationStep step = passes.get(pass);
         List<Row> rows = of(pass, key);
         try {
-            if (step.filledIndex() == null) {
-                rows.forEach(row -> step.target().decode(Map.entry(row.key, Objects.requireNonNull(row.value))));
-                IntStream.range(pass + 1, passes.size())
-                        .filter(index -> writerOf(index) == pass)
-                        .forEach(index -> entries(index, rows));
-                return;
-            } else if (areEqual(rows, derive(pass, key, value))) {
+            rows.forEach(row -> step.target().valueCodec().decode(Bytes.wrap(Objects.requireNonNull(row.value))));
+            IntStream.range(pass + 1, passes.size())
+                    .filter(index -> writerOf(index) == pass)
+                    .forEach(index -> entries(index, rows));
+            boolean isUsable = step.isRepeatedByCommands()
+                    ? areEqual(rows, derive(pass, key, value.get()))
+                    : rows.stream().allMatch(row -> keepsBytes(step.target(), row.key))
+                            || derive(pass, key, value.get()).containsAll(rows);
+            if (isUsable) {
                 return;
             }
         } catch (Exception e) {
             throw new MismatchException(
                     "the result of " + step + " for the row " + step.describe(key) + " is unusable: " + e, e);
         }
-        throw new MismatchException(step + " computes another entry for the row " + step.describe(key), null);
+        throw new MismatchException(step + " computes another result for the row " + step.describe(key), null);
+    }
+
+    /** A row is found by the bytes of its key. */
+    private static <K> boolean keepsBytes(Table<K, ?> table, byte[] key) {
+        try {
+            return Arrays.equals(table.encodeKey(table.decodeKey(key)), key);
+        } catch (Throwable t) {
+            // A codec for keys that are never scanned may have a stub, which can also throw an Error.
+            return false;
+        }
     }
 
     /** {@link Row#equals} compares only the keys. */

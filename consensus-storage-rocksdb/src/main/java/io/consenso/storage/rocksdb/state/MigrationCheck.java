@@ -7,6 +7,7 @@ import io.consenso.ForeignText;
 import io.consenso.MigratingState;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.manifest.Encodings;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -101,7 +103,7 @@ final class MigrationCheck {
                 } else if (rows++ == rowsMax) {
                     return false;
                 } else if (!running.isDirty(at.pass, row.getKey())) {
-                    result.requireUsable(at.pass, row.getKey(), row.getValue());
+                    result.requireUsable(at.pass, row.getKey(), row::getValue);
                 }
                 at.afterRow(row.getKey());
             }
@@ -153,10 +155,30 @@ final class MigrationCheck {
         }
     }
 
+    /** Throws if {@link KeyMarks} would refuse a table of the new version. The lists have the same tables in both versions. */
+    void checkKeys(List<Table<?, ?>> before, List<Table<?, ?>> after) {
+        for (int i = 0; i < after.size(); i++) {
+            Table<?, ?> table = after.get(i);
+            Optional<MigrationLayout.Pass> writer = layout.passes().stream()
+                    .filter(pass -> pass.target().equals(table.name()))
+                    .findFirst();
+            String keys =
+                    writer.map(MigrationLayout.Pass::keys).orElse(before.get(i).keyLayout());
+            String origin = writer.map(MigrationLayout.Pass::source).orElse(table.name());
+            if (!keys.equals(table.keyLayout())
+                    && !Encodings.canRead(table.keyLayout(), keys)
+                    && (writer.isPresent() || !layout.drops().contains(origin))
+                    && batch.scan(origin, KeyRange.ALL).findFirst().isPresent()) {
+                throw new IllegalStateException("the steps declare the keys of " + table
+                        + " differently from the constructor; pass the same Table to both");
+            }
+        }
+    }
+
     private void checkRow(DerivedRows result, int pass, ByteBuffer in) {
         byte[] key = Fields.readBytes(in);
         result.add(pass, key, RunningMigration.readRows(in));
-        result.requireUsable(pass, key, layout.passes().get(pass).fillsIndex() ? batch.get(source(pass), key) : null);
+        result.requireUsable(pass, key, () -> batch.get(source(pass), key));
     }
 
     private String source(int pass) {

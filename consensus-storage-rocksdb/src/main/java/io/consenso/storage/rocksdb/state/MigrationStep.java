@@ -208,6 +208,11 @@ public final class MigrationStep {
     }
 
     /** Returns whether the migration must stop if two rows derive the same key. */
+    /** Returns whether commands also run the function, as they do for an index and for {@link Table#convertedIn}. */
+    boolean isRepeatedByCommands() {
+        return index != null || target.firstVersion() == version;
+    }
+
     boolean refusesDuplicates() {
         return refusesDuplicates;
     }

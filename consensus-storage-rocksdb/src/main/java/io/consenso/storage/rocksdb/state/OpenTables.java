@@ -30,6 +30,7 @@ final class OpenTables {
     private final StateDatabase database;
     private final IndexedBatch batch;
     private final Manifest manifest;
+    private final Collection<Table<?, ?>> declared;
     private final IndexPlan plan;
     private final Map<Integer, MigrationCheck> checks = new HashMap<>();
     private Indexes indexes;
@@ -54,6 +55,7 @@ final class OpenTables {
             StateManifest found,
             boolean convertsWithoutSteps) {
         this.database = database;
+        this.declared = declared;
         this.plan = plan;
         batch = new IndexedBatch(database);
         manifest = new Manifest(database, batch, declared, plan, found, convertsWithoutSteps);
@@ -153,6 +155,10 @@ final class OpenTables {
 
     void checkLastPart(int to, Bytes changes) {
         check(to).checkPart(migration, changes);
+        check(to)
+                .checkKeys(
+                        KeyMarks.tablesOf(version, declared, plan.steps()),
+                        KeyMarks.tablesOf(to, declared, plan.steps()));
     }
 
     private MigrationCheck check(int to) {

@@ -38,21 +38,29 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
     private static final TableIndex<String, Long, String> UNIQUE =
             USERS.index("by-name", String.class, name -> name).unique();
 
-    /** The users 700 and 1200 get the same name. */
-    private static final UnaryOperator<String> CLASHING = name -> name.equals("u700") ? "u1200" : name;
-
-    private static final TableIndex<String, Long, String> FAULTY =
-            USERS.index("by-name", String.class, CLASHING).unique();
+    private static final TableIndex<String, Long, String> FAULTY = USERS.index(
+                    "by-name", String.class, CorrectedMigrationTest::clashing)
+            .unique();
     private static final TableIndex<String, Long, String> CORRECTED = FAULTY.onlyIf(name -> !name.equals("u700"));
 
     private final Map<PeerId, Release> releases = new HashMap<>();
     private final List<Users> created = new ArrayList<>();
 
-    private record Release(List<TableIndex<String, Long, String>> indexes, List<MigrationStep> steps) {
+    /** Gives the users 700 and 1200 the same name. */
+    private static String clashing(String name) {
+        return name.equals("u700") ? "u1200" : name;
+    }
+
+    private record Release(
+            List<Table<?, ?>> tables, List<TableIndex<String, Long, String>> indexes, List<MigrationStep> steps) {
+        Release with(Table<?, ?> table) {
+            return new Release(List.of(USERS, table), indexes, steps);
+        }
+
         static Release of(TableIndex<String, Long, String> index, MigrationStep... others) {
             List<MigrationStep> steps = new ArrayList<>(List.of(others));
             steps.add(MigrationStep.index(2, index));
-            return new Release(List.of(index), steps);
+            return new Release(List.of(USERS), List.of(index), steps);
         }
     }
 
@@ -61,7 +69,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
         private final Release release;
 
         Users(Release release) {
-            super(Schema.of(Codec.UTF8, Codec.BYTES).withQueries(Codec.UTF8), List.of(USERS), release.indexes());
+            super(Schema.of(Codec.UTF8, Codec.BYTES).withQueries(Codec.UTF8), release.tables(), release.indexes());
             this.release = release;
         }
 
@@ -90,7 +98,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
 
     @Override
     public ReplicatedState machine(PeerId peer) {
-        var users = new Users(releases.getOrDefault(peer, new Release(List.of(), List.of())));
+        var users = new Users(releases.getOrDefault(peer, new Release(List.of(USERS), List.of(), List.of())));
         created.add(users);
         return users;
     }
@@ -105,11 +113,15 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
         created.forEach(Users::close);
     }
 
-    private void stopWith(Release faulty) {
+    private void startOld() {
         prepare(3, 1);
         cluster.options(
                 peer -> options.version(releases.containsKey(peer) ? 2 : 1).build());
         cluster.await(send(cluster.start().awaitLeader(SOON), ""), SOON);
+    }
+
+    private void stopWith(Release faulty) {
+        startOld();
         cluster.peers().forEach(peer -> deploy(peer, faulty));
         runUntil(() -> cluster.leader().flatMap(this::problem).isPresent());
         run(500);
@@ -136,7 +148,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
         }
     }
 
-    private void assertEnds(long entries) {
+    private void assertEnds(long entries, PeerId... onceHalted) {
         runUntil(() -> cluster.leader()
                 .filter(peer -> cluster.status(peer).version().application() == 2)
                 .isPresent());
@@ -148,7 +160,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
                     .isEqualTo(entries);
             assertThat(problem(peer)).isEmpty();
         }
-        assertThat(cluster.halted()).isEmpty();
+        assertThat(cluster.halted().keySet()).isSubsetOf(onceHalted);
     }
 
     @Test
@@ -180,7 +192,7 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
 
     @Test
     void aCorrectedConversionReplacesTheDuplicateOfTheFormerOne() {
-        stopWith(Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (id, name) -> CLASHING.apply(name))));
+        stopWith(Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (id, name) -> clashing(name))));
         Release corrected = Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (id, name) -> name));
         cluster.peers().forEach(peer -> deploy(peer, corrected));
         assertEnds(ROWS);
@@ -195,6 +207,121 @@ class CorrectedMigrationTest extends ClusterTest<ReplicatedState> {
         Release corrected = Release.of(UNIQUE, MigrationStep.fill(2, USERS, USERS, (id, name) -> Map.of(id, name)));
         cluster.peers().forEach(peer -> deploy(peer, corrected));
         assertEnds(ROWS);
+    }
+
+    /** The index has the rows that the conversion has left as they were. */
+    private static Release converting(UnaryOperator<String> upgrade) {
+        Table<Long, String> table =
+                USERS.convertedIn(2, Codec.UTF8, (id, name) -> upgrade.apply(name), (id, name) -> name);
+        var index = table.index("intact", String.class, name -> name).onlyIf(name -> name.startsWith("u"));
+        return new Release(List.of(table), List.of(index), List.of(MigrationStep.index(2, index)));
+    }
+
+    @Test
+    void aCorrectedConvertedInKeepsNoRowOfTheFormerFunction() {
+        stopWith(converting(name -> name.equals("u700") ? name.substring(9) : name.replace("u55", "wrong")));
+        cluster.peers().forEach(peer -> deploy(peer, converting(name -> name)));
+        assertEnds(ROWS);
+    }
+
+    private static Release filling(Codec<String> keys, UnaryOperator<String> key) {
+        Table<String, Long> ids = Table.of("ids", keys, Codec.LONG);
+        return Release.of(UNIQUE, MigrationStep.fill(2, USERS, ids, (id, name) -> Map.of(key.apply(name), id)))
+                .with(ids);
+    }
+
+    @Test
+    void aStepMayWriteKeysThatAreNeverDecoded() {
+        Codec<String> oneWay = Codec.of(name -> Bytes.ofUtf8(name).toArray(), bytes -> {
+            throw new UnsupportedOperationException();
+        });
+        startOld();
+        cluster.peers().forEach(peer -> deploy(peer, filling(oneWay, name -> name)));
+        assertEnds(ROWS);
+    }
+
+    @Test
+    void aCorrectedCodecOfTheKeysStartsOver() {
+        stopWith(filling(Codec.UTF8, name -> name.equals("u700") ? name.substring(9) : name));
+        Codec<String> capital = Codec.of(
+                name -> Bytes.ofUtf8(name.replace('u', 'U')).toArray(),
+                bytes -> Bytes.wrap(bytes).toUtf8());
+        List<String> filled = new ArrayList<>();
+        cluster.peers()
+                .forEach(peer -> deploy(peer, filling(capital, name -> {
+                    filled.add(name);
+                    return name;
+                })));
+        assertEnds(ROWS);
+        assertThat(filled).contains("u300");
+    }
+
+    @Test
+    void aStepThatWritesOtherKeysThanTheConstructorDeclaresStops() {
+        Release corrected = filling(Codec.UTF8, name -> name);
+        stopWith(corrected.with(Table.of("ids", Long.class, Codec.LONG)));
+        awaitReport(cluster.peers(), "the keys of ids");
+        cluster.peers().forEach(peer -> deploy(peer, corrected));
+        assertEnds(ROWS);
+    }
+
+    @Test
+    void aCorrectionWaitsForMembersThatCannotBeAsked() {
+        options.libraryVersion(4);
+        stopWith(Release.of(UNIQUE, MigrationStep.convert(2, USERS, USERS, (id, name) -> clashing(name))));
+        Release corrected = Release.of(CORRECTED);
+        PeerId former = cluster.awaitLeader(SOON);
+        PeerId first = others(former).get(0);
+        options.libraryVersion(5);
+        deploy(first, corrected);
+        run(2_000);
+        cluster.await(cluster.transferLeadership(former, first), SOON);
+        run(5_000);
+        assertThat(cluster.halted()).isEmpty();
+        awaitReport(List.of(first), "version 5 of the library");
+
+        others(first).forEach(peer -> deploy(peer, corrected));
+        assertEnds(ROWS - 1);
+    }
+
+    @Test
+    void aMemberThatWasDownAndHasOtherStepsRecoversWithTheBuildOfTheOthers() {
+        startOld();
+        cluster.peers().forEach(peer -> deploy(peer, Release.of(CORRECTED)));
+        runUntil(() -> cluster.leader()
+                .flatMap(cluster::replica)
+                .flatMap(Replica::migration)
+                .filter(now -> now.rowsDone() > 0)
+                .isPresent());
+        PeerId leader = cluster.awaitLeader(SOON);
+        PeerId down = others(leader).get(0);
+        cluster.crash(down);
+        runUntil(() -> cluster.status(leader).version().application() == 2);
+        deploy(down, Release.of(USERS.index("other", String.class, name -> name)));
+        runUntil(() -> cluster.isHalted(down));
+
+        deploy(down, Release.of(CORRECTED));
+        runUntil(() -> cluster.replica(down).isPresent()
+                && cluster.status(down).version().application() == 2);
+        assertEnds(ROWS - 1, down);
+    }
+
+    @Test
+    void aStoppedMigrationEndsWithFinalReplies() {
+        options.replyAfterSeal(true);
+        deletingADuplicateContinuesTheMigration();
+    }
+
+    @Test
+    void aNewGroupWithFinalRepliesMigratesWhileItsCommandsWait() {
+        prepare(3, 1);
+        Release release = Release.of(UNIQUE, MigrationStep.convert(3, USERS, USERS, (id, name) -> name));
+        cluster.peers().forEach(peer -> releases.put(peer, release));
+        PeerId leader = cluster.options(options.version(3).replyAfterSeal(true).build())
+                .start()
+                .awaitLeader(SOON);
+        run(300);
+        assertThat(cluster.status(leader).version().application()).isEqualTo(3);
     }
 
     @Test

@@ -473,6 +473,21 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     }
 
     @Test
+    void aCorrectedVersionRaisedCompletesAMigrationOnTheSameData() {
+        startOld(3, 1);
+        throwsForVersion = true;
+        upgrade(2);
+        runUntil(() -> cluster.halted().size() >= 2);
+
+        throwsForVersion = false;
+        cluster.peers().forEach(peer -> restartAs(peer, 2));
+        runUntil(() -> cluster.leader().filter(peer -> version(peer) == 2).isPresent());
+        cluster.replaceDisk(others(cluster.awaitLeader(SOON)).get(0));
+        run(5_000);
+        assertJobs(2);
+    }
+
+    @Test
     void aJumpRunsTheMigrationsInOrder() {
         migrations = Set.of(2, 4);
         startOld(3, 1);
