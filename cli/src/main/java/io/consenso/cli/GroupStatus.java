@@ -11,19 +11,13 @@ import io.consenso.client.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +31,6 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
     static final String READY = "ready";
     static final String SILENT = "no answer";
 
-    private static final String NO_MEMBER = "not a member of the group";
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
     /** The numbers are null if the member does not answer. The divergences are those that it knows of any replica. */
@@ -200,48 +193,21 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         if (members.isEmpty()) {
             return List.of(NO_ANSWER);
         }
-        Map<String, Set<String>> advisers = advisers();
+        MemberAdvice advice = MemberAdvice.of(members);
         // A row keeps its whole health, unless the table would then repeat advice.
-        boolean isShared = advisers.values().stream().anyMatch(ids -> ids.size() > 1);
-        advisers.keySet()
-                .removeIf(text -> !isShared
-                        && members.stream().anyMatch(row -> row.health().contains(text)));
+        boolean isShared = advice.isShared();
         List<String> head = List.of("ID", "ROLE", "EPOCH", "COMMITTED", "APPLIED", "SNAPSHOT", "HEALTH");
         List<String> lines = new ArrayList<>(PrintingCommand.table(
                 Stream.concat(Stream.of(head), members.stream().map(row -> row.cells(!isShared)))
                         .toList()));
-        lines.addAll(versionLines(members));
+        lines.addAll(VersionText.lines(members));
         lines.addAll(differences());
         toleratedFailures().ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
         migration().ifPresent(lines::add);
         consumers().forEach(consumer -> lines.add(consumer.line()));
-        advisers.forEach((text, ids) -> lines.add(adviceLine(text, ids)));
+        lines.addAll(advice.lines(text ->
+                isShared || members.stream().noneMatch(row -> row.health().contains(text))));
         return lines;
-    }
-
-    /** Returns one line for all members with the same build and version; none if there has been no upgrade to show. */
-    static List<String> versionLines(List<Row> rows) {
-        Map<String, Set<String>> ids = new TreeMap<>();
-        boolean isUpgraded = false;
-        for (Row row : rows) {
-            Version build = row.build();
-            Version version = row.version();
-            if (build != null && !row.problem().equals(NO_MEMBER)) {
-                isUpgraded |= build.application() > 1 || (version != null && !version.equals(build));
-                String text = text(build) + (version == null ? "" : "; version in effect: " + text(version));
-                ids.computeIfAbsent(text, first -> new TreeSet<>()).add(row.id());
-            }
-        }
-        if (!isUpgraded) {
-            return List.of();
-        }
-        return ids.entrySet().stream()
-                .map(each -> "Build of " + String.join(", ", each.getValue()) + ": " + each.getKey())
-                .toList();
-    }
-
-    static String text(Version version) {
-        return version.application() + " (library " + version.library() + ")";
     }
 
     List<String> differences() {
@@ -277,37 +243,5 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                 .max(Comparator.comparingLong(row -> Objects.requireNonNullElse(row.applied(), 0L)))
                 .map(Row::consumers)
                 .orElse(List.of());
-    }
-
-    static String adviceLine(String text, Set<String> ids) {
-        return "Advice of " + String.join(", ", ids) + ": " + text;
-    }
-
-    /** Returns the members that give each piece of advice. */
-    Map<String, Set<String>> advisers() {
-        List<String> all = members.stream().flatMap(Row::remarks).toList();
-        Map<String, Set<String>> ids = new LinkedHashMap<>();
-        for (Row row : members) {
-            row.remarks()
-                    .flatMap(text -> pieces(text, all))
-                    .forEach(piece ->
-                            ids.computeIfAbsent(piece, first -> new TreeSet<>()).add(row.id()));
-        }
-        return ids;
-    }
-
-    /** Splits a text that begins or ends with the whole advice of another member, or quotes it. */
-    private static Stream<String> pieces(String text, List<String> all) {
-        for (String other : all) {
-            if (text.startsWith(other + "; ")) {
-                return Stream.of(other, text.substring(other.length() + 2)).flatMap(part -> pieces(part, all));
-            }
-            Matcher end = Pattern.compile("; (\\S+ says: )?" + Pattern.quote(other) + "$")
-                    .matcher(text);
-            if (end.find()) {
-                return Stream.of(text.substring(0, end.start()), other).flatMap(part -> pieces(part, all));
-            }
-        }
-        return Stream.of(text);
     }
 }

@@ -12,10 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -197,17 +195,23 @@ record PartitionsStatus(
                         .toList()));
         lines.add(summary());
         lines.add(directoryLine());
-        lines.addAll(GroupStatus.versionLines(partitions.stream()
+        lines.addAll(VersionText.lines(partitions.stream()
                 .flatMap(partition -> partition.members().stream())
                 .toList()));
-        Stream.of(directory.differences(), problems(directory), directoryAdvice())
+        List<MemberAdvice> ofEach = partitions.stream()
+                .map(partition -> MemberAdvice.of(partition.members()))
+                .toList();
+        MemberAdvice merged = MemberAdvice.merge(ofEach);
+        Stream.of(directory.differences(), problems(directory), directoryAdvice(merged))
                 .flatMap(List::stream)
                 .forEach(sentence -> lines.add("Directory: " + sentence));
-        lines.addAll(found(partition -> partition.hasLeader()
-                ? List.of()
-                : List.of(partition.members().isEmpty() ? GroupStatus.NO_ANSWER : "no leader")));
-        lines.addAll(found(GroupStatus::differences));
-        lines.addAll(found(PartitionsStatus::problems));
+        lines.addAll(found(
+                partitions,
+                partition -> partition.hasLeader()
+                        ? List.of()
+                        : List.of(partition.members().isEmpty() ? GroupStatus.NO_ANSWER : "no leader")));
+        lines.addAll(found(partitions, GroupStatus::differences));
+        lines.addAll(found(partitions, PartitionsStatus::problems));
         lines.addAll(moveLines());
         // Migrations that run must not displace one that has stopped.
         lines.addAll(migrationLines(true));
@@ -219,40 +223,17 @@ record PartitionsStatus(
                     .min(Integer::compare)
                     .ifPresent(count -> lines.add("Further failures that every partition tolerates: " + count));
         }
-        lines.addAll(adviceLines());
+        // Partitions on different nodes share a line if their advice is the same.
+        lines.addAll(found(ofEach, own -> merged.lines(own::contains)));
         advice.forEach(text -> lines.add("Advice of the directory: " + text));
         return lines;
     }
 
-    /** Partitions on different nodes share a line if their advice is the same. */
-    private List<String> adviceLines() {
-        Map<String, Set<String>> ids = advisers();
-        return found(partition -> partition.advisers().keySet().stream()
-                .map(text -> GroupStatus.adviceLine(text, ids.getOrDefault(text, Set.of())))
-                .toList());
-    }
-
-    private Map<String, Set<String>> advisers() {
-        Map<String, Set<String>> ids = new TreeMap<>();
-        for (GroupStatus partition : partitions) {
-            partition
-                    .advisers()
-                    .forEach((text, own) ->
-                            ids.computeIfAbsent(text, first -> new TreeSet<>()).addAll(own));
-        }
-        return ids;
-    }
-
     /** Explains why members of the directory are not ready, unless the partitions give the same advice. */
-    private List<String> directoryAdvice() {
-        if (problems(directory).isEmpty()) {
-            return List.of();
-        }
-        Set<String> shown = advisers().keySet();
-        return directory.advisers().entrySet().stream()
-                .filter(each -> !shown.contains(each.getKey()))
-                .map(each -> GroupStatus.adviceLine(each.getKey(), each.getValue()))
-                .toList();
+    private List<String> directoryAdvice(MemberAdvice shown) {
+        return problems(directory).isEmpty()
+                ? List.of()
+                : MemberAdvice.of(directory.members()).lines(text -> !shown.contains(text));
     }
 
     private String summary() {
@@ -285,7 +266,7 @@ record PartitionsStatus(
                 .toList();
     }
 
-    private List<String> found(Function<GroupStatus, List<String>> sentences) {
+    private static <T> List<String> found(List<T> partitions, Function<T, List<String>> sentences) {
         Findings findings = new Findings();
         for (int number = 0; number < partitions.size(); number++) {
             for (String sentence : sentences.apply(partitions.get(number))) {
@@ -296,9 +277,11 @@ record PartitionsStatus(
     }
 
     private List<String> migrationLines(boolean isStopped) {
-        return found(partition -> partition.migration().stream()
-                .filter(text -> text.contains("stopped") == isStopped)
-                .toList());
+        return found(
+                partitions,
+                partition -> partition.migration().stream()
+                        .filter(text -> text.contains("stopped") == isStopped)
+                        .toList());
     }
 
     private List<String> moveLines() {

@@ -29,6 +29,6 @@ final class RaiseVersionCommand extends GroupCommand {
     }
 
     private static String sentence(Version raised) {
-        return "the version is raised to " + GroupStatus.text(raised);
+        return "the version is raised to " + VersionText.of(raised);
     }
 }

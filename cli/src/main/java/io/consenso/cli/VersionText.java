@@ -1,0 +1,42 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import io.consenso.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Formats the builds of members, and the versions in effect on them. */
+final class VersionText {
+    private static final String NO_MEMBER = "not a member of the group";
+
+    private VersionText() {}
+
+    /** Returns one line for all members with the same build and version; none if there has been no upgrade to show. */
+    static List<String> lines(List<GroupStatus.Row> rows) {
+        Map<String, Set<String>> ids = new TreeMap<>();
+        boolean isUpgraded = false;
+        for (GroupStatus.Row row : rows) {
+            Version build = row.build();
+            Version version = row.version();
+            if (build != null && !row.problem().equals(NO_MEMBER)) {
+                isUpgraded |= build.application() > 1 || (version != null && !version.equals(build));
+                String text = of(build) + (version == null ? "" : "; version in effect: " + of(version));
+                ids.computeIfAbsent(text, first -> new TreeSet<>()).add(row.id());
+            }
+        }
+        if (!isUpgraded) {
+            return List.of();
+        }
+        return ids.entrySet().stream()
+                .map(each -> "Build of " + String.join(", ", each.getValue()) + ": " + each.getKey())
+                .toList();
+    }
+
+    static String of(Version version) {
+        return version.application() + " (library " + version.library() + ")";
+    }
+}
