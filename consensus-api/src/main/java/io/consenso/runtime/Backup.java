@@ -11,6 +11,8 @@ import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.Version;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.Identity;
 import io.consenso.runtime.proto.RuntimeState;
@@ -199,15 +201,31 @@ public record Backup(long index, long length, int checksum) {
      * much data, because it does not pass through the log. Continue as after {@link #restore}. Does not close the stream.
      *
      * <p>The stream is stored as the first snapshot. At its start, the replica passes it to {@link
-     * io.consenso.ReplicatedState#restore}, or to {@code readSnapshot} of a {@code RocksStateMachine}. Like every new
-     * group, this one has version 1 of the application at first.
+     * io.consenso.ReplicatedState#restore}, or to {@code readSnapshot} of a {@code RocksStateMachine}. The state has
+     * version 1 of the application.
      *
      * @throws IllegalStateException if the storage has data of this group
      * @throws IOException if the stream cannot be read or written. You can try again
      */
     public static void importState(InputStream state, Storage storage, String group, PeerId self) throws IOException {
+        importState(state, storage, group, self, 1);
+    }
+
+    /**
+     * Imports a state that has this version of the application; see {@link #importState(InputStream, Storage, String,
+     * PeerId)}. Pass the {@linkplain ReplicaOptions.Builder#oldestVersion oldest version} of your build. A build that still
+     * declares a migration to this version, or to an earlier one, refuses the state.
+     */
+    public static void importState(InputStream state, Storage storage, String group, PeerId self, int version)
+            throws IOException {
+        SnapshotHeader.Builder header = SnapshotHeader.newBuilder();
+        if (version < 1) {
+            throw new IllegalArgumentException("version must be positive, is " + version);
+        } else if (version > 1) {
+            header.setVersion(EntryCodec.toProto(new Version(Version.FIRST.library(), version)));
+        }
         try (SnapshotStore.Writing writing = beginHistory(storage, group, self, 1)) {
-            SnapshotHeader.getDefaultInstance().writeDelimitedTo(writing.out());
+            header.build().writeDelimitedTo(writing.out());
             state.transferTo(writing.out());
             writing.commit();
         }
