@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  * Refuses data from before the option {@code oldestVersion}, before the state machine sees it. {@link Version#FIRST} alone
  * does not show old data, because a new group has it too.
  *
- * <p>A replica that has started from a snapshot cannot tell whether its build could replay the log before it. So it drops
- * the first entry, and a member with an empty disk then gets a snapshot.
+ * <p>A build above version 1 that has started from a snapshot cannot tell whether it could replay the log before it, which
+ * other builds may have written. So it drops the first entry, and a member with an empty disk then gets a snapshot.
  */
 public final class OldestVersion extends LoopTask implements StatePart {
     private final int oldest;
@@ -40,6 +40,11 @@ public final class OldestVersion extends LoopTask implements StatePart {
         int version = header.hasMigration() ? header.getMigration().getVersion() - 1 : group.application();
         require(version, "the snapshot or backup at entry " + index);
         isRestored = true;
+    }
+
+    /** Returns whether the state comes from a snapshot. Any thread. */
+    public boolean isRestored() {
+        return isRestored;
     }
 
     @Override
@@ -90,7 +95,10 @@ public final class OldestVersion extends LoopTask implements StatePart {
     }
 
     private boolean mayKeepOldLog() {
-        return oldest > 1 && isRestored && loop.log().tail().floor().index() == 0;
+        return isRestored
+                && loop.setup().kind().hasState()
+                && loop.context().options().version() > 1
+                && loop.log().tail().floor().index() == 0;
     }
 
     @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.Version;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.tests.runtime.change.Account.Build;
 import java.util.List;
@@ -82,6 +83,40 @@ class RaiseVersionTest extends BuildsTest {
         simulation.network().heal();
         upgrade(cluster.peer(1), Build.FIRST, 2);
         assertVersion(LIBRARY, 1);
+    }
+
+    @Test
+    void onlyAnAdministratorRaisesTheVersion() {
+        options.servesClients(true).autoRaiseVersion(false);
+        begin(3);
+        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+            @Override
+            public boolean mayAdminister(PeerId peer) {
+                return false;
+            }
+        });
+        cluster.peers().forEach(peer -> upgrade(peer, Build.FIRST, 2));
+        var admin = openClient().admin();
+
+        assertThatThrownBy(() -> cluster.await(node(REMOTE).call(admin::raiseVersion), SOON))
+                .hasMessageContaining("certificate of an administrator");
+        assertVersion(LIBRARY, 1);
+    }
+
+    @Test
+    void aNewDiskDoesNotReplayTheOutcomesOfABuildThatWasTakenBack() {
+        options.autoRaiseVersion(false);
+        PeerId first = begin(3);
+        cluster.peers().forEach(this::checkpoint);
+        cluster.peers().forEach(peer -> upgrade(peer, Build.ADDS_36, 2));
+        long balance = add(first, 100);
+        run(1_000);
+        cluster.peers().forEach(this::checkpoint);
+        cluster.peers().forEach(peer -> upgrade(peer, Build.FIRST, 1));
+
+        cluster.replaceDisk(first);
+        run(10_000);
+        assertAllServe(balance);
     }
 
     @Test
