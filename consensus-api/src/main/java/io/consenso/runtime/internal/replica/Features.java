@@ -83,26 +83,24 @@ final class Features {
         try {
             migrations = new Migrations(context, loop.apply(), outcomes, effects.ofCommands());
             snapshots = new Snapshots(loop, store, digests, check);
-            initialVersion = new InitialVersion(loop, migrations::inEffect, migrations::loggable);
             var oldest = new OldestVersion(
                     loop, migrations::inEffect, () -> store.latest().map(SnapshotStore.Stored::meta));
+            initialVersion = new InitialVersion(
+                    loop,
+                    migrations::inEffect,
+                    migrations::loggable,
+                    oldest::isRestored,
+                    () -> migrations.advice().isPresent());
             // Each part sees what the earlier ones have made of an entry or a version.
             loop.apply()
                     .register(List.of(
-                            oldest,
-                            initialVersion,
-                            outcomes,
-                            effects,
-                            effects.consumers(),
-                            migrations,
-                            check,
-                            snapshots.capture()));
+                            oldest, outcomes, effects, effects.consumers(), migrations, check, snapshots.capture()));
             snapshots.restoreAtStart(newest);
 
             bootstrap = new Bootstrap(loop);
             repairs = new Repairs<>(loop, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
-            var versions = new VersionAgreement(context.self(), context.version(), migrations::loggable, isFounding);
+            var versions = new VersionAgreement(context, migrations::loggable, isFounding);
             members = new MembershipChanges(loop, bootstrap, versions, repairs::takeOver);
             versionProposals =
                     new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.version;
 
-import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Version;
@@ -10,12 +9,13 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
-import io.consenso.runtime.internal.core.apply.StatePart;
+import io.consenso.runtime.internal.core.log.FoundingRecord;
+import io.consenso.runtime.internal.core.log.PeerStorages;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.proto.SnapshotHeader;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 /**
  * Keeps a new group unready, and its commands waiting, until the version of its founders is in effect.
  *
- * <p>A founder may have failed before it has reported its version, or a migration may stop. The group then serves at the
- * version that it has after half of the request timeout, unless this build does not support that version.
+ * <p>It does not wait for a founder in {@code formWithout} or for a stopped migration, and otherwise only for half of the
+ * request timeout. The group then serves at the version that it has, unless this build does not support that version.
  */
-public final class InitialVersion extends LoopTask implements StatePart {
+public final class InitialVersion extends LoopTask {
     private static final Logger LOG = ForeignText.logger(InitialVersion.class);
     private static final String AWAITED = "the version of a new group";
 
@@ -34,6 +34,8 @@ public final class InitialVersion extends LoopTask implements StatePart {
     private final ReplicaOptions options;
     private final Supplier<Version> inEffect;
     private final UnaryOperator<Version> loggable;
+    private final BooleanSupplier isRestored;
+    private final BooleanSupplier isMigrationStopped;
     private final Holds.Hold hold;
 
     /** What this replica and all peers that it has heard support. */
@@ -41,15 +43,21 @@ public final class InitialVersion extends LoopTask implements StatePart {
 
     private long untilNanos = NEVER;
     private volatile boolean hasEnded;
-    private volatile boolean isRestored;
 
     /**
-     * Creates the task, which is also a part of the state.
+     * Creates the task.
      *
      * @param loggable lowers a version that all members support to one that may be logged
      */
-    public InitialVersion(ReplicaLoop<?> loop, Supplier<Version> inEffect, UnaryOperator<Version> loggable) {
+    public InitialVersion(
+            ReplicaLoop<?> loop,
+            Supplier<Version> inEffect,
+            UnaryOperator<Version> loggable,
+            BooleanSupplier isRestored,
+            BooleanSupplier isMigrationStopped) {
         super(loop);
+        this.isRestored = isRestored;
+        this.isMigrationStopped = isMigrationStopped;
         this.inEffect = inEffect;
         this.loggable = loggable;
         apply = loop.apply();
@@ -61,15 +69,12 @@ public final class InitialVersion extends LoopTask implements StatePart {
 
     /** Returns why the replica is not ready, if it waits for the version. Any thread. */
     public Optional<String> problem() {
-        return isWaiting()
-                ? Optional.of("waits for " + AWAITED + "; all founders must run, and support version "
-                        + options.oldestVersion() + " or higher")
-                : Optional.empty();
+        return isWaiting() ? Optional.of("waits for " + AWAITED) : Optional.empty();
     }
 
     /** Returns whether the state comes from no snapshot and no command. Commands advance the log time. */
     boolean isEmpty() {
-        return !isRestored && apply.sessionCount() == 0 && apply.logMillis() == 0;
+        return !isRestored.getAsBoolean() && apply.sessionCount() == 0 && apply.logMillis() == 0;
     }
 
     boolean isWaiting() {
@@ -86,14 +91,14 @@ public final class InitialVersion extends LoopTask implements StatePart {
         return inEffect.get().application() < options.oldestVersion();
     }
 
-    @Override
-    public void restore(SnapshotHeader header, Version group, long index) {
-        isRestored = true;
+    /** Returns whether the log has no version, and gets none until a founder is upgraded or started. */
+    private boolean staysAtFirstVersion() {
+        PeerStorages storages = loop.log().stored().peers();
+        boolean lacksFounder = loop.progress().leader().isPresent()
+                && storages.voters().stream().anyMatch(voter -> storages.counted(voter) == FoundingRecord.NONE);
+        return apply.version().equals(Version.FIRST)
+                && (lacksFounder || loggable.apply(common).equals(Version.FIRST));
     }
-
-    /** Does nothing. Both supertypes declare this method. */
-    @Override
-    public void onStop(ConsensusException.Halted reason) {}
 
     @Override
     protected State state() {
@@ -107,9 +112,11 @@ public final class InitialVersion extends LoopTask implements StatePart {
 
     @Override
     protected void beforeProposals(long nowNanos) {
-        if (!isWaiting() || (!isUnsupported() && loggable.apply(common).equals(Version.FIRST))) {
+        if (!isWaiting() || (!isUnsupported() && staysAtFirstVersion())) {
             hasEnded = true;
-        } else if (nowNanos >= untilNanos && !isUnsupported() && apply.hasAppliedInheritedLog()) {
+        } else if ((nowNanos >= untilNanos || isMigrationStopped.getAsBoolean())
+                && !isUnsupported()
+                && apply.hasAppliedInheritedLog()) {
             hasEnded = true;
             LOG.warn(
                     "{}: the new group begins at version {}, because a founder is silent or a migration has not ended",

@@ -75,7 +75,7 @@ final class RaiseRequests {
             List<String> obstacles = new ArrayList<>(versions.obstacles(group, members));
             ownObstacle.ifPresent(obstacles::add);
             if (obstacles.isEmpty()) {
-                approved = versions.common(members);
+                approved = versions.common(group, members);
                 untilNanos = context.deadline(nowNanos);
             } else if (nowNanos >= untilNanos) {
                 fail(new ConsensusException.ChangeRefused(

@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.runtime.internal.health.FailureTolerance;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.SupportedVersion;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.function.UnaryOperator;
  * When all members support a higher version than the group has, the leader proposes an entry that raises it, unless a
  * member waits for the operator. Loop lane only.
  *
- * <p>The first leader of a group also counts the reports from the founding, once. So the version precedes the first
+ * <p>Each leader of a new group also counts the reports from the founding, once. So the version precedes the first
  * command, even if a founder is slow or has failed since.
  */
 public final class VersionAgreement {
@@ -39,6 +40,9 @@ public final class VersionAgreement {
 
     private final Map<PeerId, Version> ofFounders = new HashMap<>();
     private boolean isFounding;
+
+    /** What a silent founder is taken to support: the least with which this build can serve. */
+    private final Version ofSilentFounder;
 
     /** The highest version that this leader has proposed. */
     private Version proposed = Version.FIRST;
@@ -59,11 +63,13 @@ public final class VersionAgreement {
      * @param loggable lowers a version that all members support to one that may be logged
      * @param isFounding whether the replica starts with an empty log
      */
-    public VersionAgreement(PeerId self, Version own, UnaryOperator<Version> loggable, boolean isFounding) {
+    public VersionAgreement(ReplicaContext context, UnaryOperator<Version> loggable, boolean isFounding) {
         this.isFounding = isFounding;
-        this.self = self;
-        this.own = own;
         this.loggable = loggable;
+        self = context.self();
+        own = context.version();
+        int oldest = context.options().oldestVersion();
+        ofSilentFounder = oldest == 1 ? Version.FIRST : new Version(own.library(), oldest);
     }
 
     /** Records the version that a peer has reported. */
@@ -171,13 +177,15 @@ public final class VersionAgreement {
     Optional<Version> next(Version group, Membership membership, boolean isEmpty, boolean isManual, Version approved) {
         awaitsReplay = false;
         Version reached = isRefused ? group : group.union(proposed);
-        boolean staysAsItIs = isManual && !isFounding && !isEmpty && reached.includes(approved);
-        if (reached.includes(own) || staysAsItIs) {
-            return Optional.empty();
-        }
-        Version common = common(membership);
         // A new group has no former build to go back to.
         boolean isNew = group.equals(Version.FIRST) && (isFounding || isEmpty);
+        if (!isNew) {
+            endFounding();
+        }
+        if (reached.includes(own) || (isManual && !isNew && reached.includes(approved))) {
+            return Optional.empty();
+        }
+        Version common = common(group, membership);
         endFounding();
         List<PeerId> others = membership.members().keySet().stream()
                 .filter(peer -> !peer.equals(self))
@@ -206,12 +214,13 @@ public final class VersionAgreement {
     }
 
     /** Returns the highest version that all members are known to support. */
-    Version common(Membership membership) {
-        return builds(membership).values().stream().reduce(own, Version::common);
+    Version common(Version group, Membership membership) {
+        return builds(group, membership).values().stream().reduce(own, Version::common);
     }
 
-    /** Returns what each present or possible member supports. A silent one has {@link Version#FIRST}. */
-    private Map<PeerId, Version> builds(Membership membership) {
+    /** Returns what each present or possible member supports. */
+    private Map<PeerId, Version> builds(Version group, Membership membership) {
+        Version ofSilent = group.equals(Version.FIRST) ? ofSilentFounder : Version.FIRST;
         joining.values()
                 .removeIf(index ->
                         index < membership.index() && membership.change().isEmpty());
@@ -219,7 +228,7 @@ public final class VersionAgreement {
         members.addAll(joining.keySet());
         Map<PeerId, Version> builds = new TreeMap<>();
         for (PeerId peer : members) {
-            Version reported = ofFounders.getOrDefault(peer, supported.getOrDefault(peer, Version.FIRST));
+            Version reported = ofFounders.getOrDefault(peer, supported.getOrDefault(peer, ofSilent));
             builds.put(peer, peer.equals(self) ? own : reported);
         }
         return builds;
@@ -227,7 +236,7 @@ public final class VersionAgreement {
 
     /** Returns what keeps the group from the version of its newest build, with one sentence for each member. */
     List<String> obstacles(Version group, Membership membership) {
-        Map<PeerId, Version> builds = builds(membership);
+        Map<PeerId, Version> builds = builds(group, membership);
         // A witness supports any version of the application.
         Version newest = builds.values().stream()
                 .filter(build -> build.application() < Integer.MAX_VALUE)

@@ -188,7 +188,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     protected void onLeader(Progress before, Progress after) {
         isUpToDate = false;
         versions.leaderChanged();
-        if (apply.appliedIndex() > 0) {
+        if (apply.appliedIndex() > 0 && !initial.isWaiting()) {
             versions.endFounding();
         }
         identity.mayBeLost();

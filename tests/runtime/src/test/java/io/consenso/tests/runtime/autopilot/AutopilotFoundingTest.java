@@ -439,4 +439,18 @@ class AutopilotFoundingTest extends PilotedTest {
         wipe(3);
         awaitVoters(1, 2, 3);
     }
+
+    @Test
+    void aGroupWithALateFounderStartsAtTheVersionOfTheBuild() {
+        options.version(2).autoRaiseVersion(false);
+        piloted(3, 1, 1, 2, 3);
+        boot(1, 2);
+        run(40_000);
+        boot(3);
+        PeerId leader = leader();
+        run(500);
+        assertThat(replica(leader).health().problem()).isEmpty();
+        assertThat(cluster.status(leader).version().application()).isEqualTo(2);
+        awaitVoters(1, 2, 3);
+    }
 }

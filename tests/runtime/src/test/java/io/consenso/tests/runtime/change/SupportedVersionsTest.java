@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests at which version a group starts, and builds without the code for version 1. */
@@ -164,12 +165,76 @@ class SupportedVersionsTest extends ClusterTest<SupportedVersionsTest.Counter> {
     }
 
     @Test
+    void aGroupThatIsFormedWithoutAFounderServesAtOnce() {
+        assertServesWithoutAFounder(1);
+    }
+
+    @Test
+    void aMissingFounderIsTakenToSupportTheOldestVersion() {
+        assertServesWithoutAFounder(2);
+    }
+
+    private void assertServesWithoutAFounder(int oldest) {
+        useBuild(oldest, 3);
+        prepare(3, 1);
+        PeerId late = cluster.peer(3);
+        simulation.network().isolate(late);
+        cluster.formWithout(late).start().awaitLeader(SOON);
+        run(500);
+        assertThat(others(late)).allMatch(this::isReady);
+        assertThat(count()).isEqualTo(oldest);
+
+        simulation.network().heal();
+        run(15_000);
+        assertThat(count()).isEqualTo(100L * oldest + 3);
+        assertNewDiskGets(100L * oldest + 3);
+    }
+
+    @Test
+    @Tag("slow")
+    void aNewGroupServesIfItsFirstLeaderFailsForGood() {
+        for (int step = 0; step < 24; step++) {
+            useBuild(1 + step % 2, 2);
+            prepare(3, step);
+            delayMessages(2, 2);
+            PeerId first = cluster.start().awaitLeader(SOON);
+            run(step);
+            cluster.crash(first);
+            cluster.awaitLeader(SOON);
+            // The migration waits two election timeouts for the silent member.
+            run(4_000);
+            assertThat(others(first)).as(() -> cluster.describe()).allMatch(this::isReady);
+            assertThat(cluster.await(send(others(first).get(0), "x"), SOON).toLong())
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aNewDiskRefusesTheOldLogOfTheFormerBuildUntilTheAdviceIsFollowed() {
+        start(3, 1);
+        count();
+        restartAll(1, 2);
+        PeerId early = others(cluster.awaitLeader(SOON)).get(0);
+        useBuild(2, 2);
+        cluster.options(options.build()).replaceDisk(early);
+        run(15_000);
+        assertThat(cluster.halted().get(early)).hasMessageContaining("oldestVersion");
+
+        restartAll(1, 2);
+        run(15_000);
+        cluster.peers().forEach(this::checkpoint);
+        restartAll(2, 2);
+        assertNewDiskGets(100);
+    }
+
+    @Test
     void aNewGroupServesAlthoughItsMigrationStops() {
         isStepBroken = true;
         useBuild(1, 2);
         start(3, 1);
-        assertThat(count()).isEqualTo(1);
+        run(1_000);
         assertThat(cluster.peers()).allMatch(this::isReady);
+        assertThat(count()).isEqualTo(1);
     }
 
     @Test

@@ -104,9 +104,10 @@ class ThrowingVersionTest extends ClusterTest<ThrowingVersionTest.Orders> {
         options.version(2);
         start(3, 1);
         run(1_000);
-        assertAllServe(new Version(4, 2));
+        Version newest = new Version(options.build().libraryVersion(), 2);
+        assertAllServe(newest);
         restartAll();
-        assertAllServe(new Version(4, 2));
+        assertAllServe(newest);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.consenso.Standing;
 import io.consenso.partitions.Placement;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.trial.Seeds;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,23 @@ class PartitionFoundingTest extends PartitionedTest {
         assertThat(holders(cluster.await(client.process().call(client.calls()::placement))))
                 .isEqualTo(holders(placement));
         assertThat(cluster.warnings()).isEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void partitionsWithALateFounderStartAtTheVersionOfTheBuild() {
+        prepare(2);
+        cluster.options.version(2).oldestVersion(2).autoRaiseVersion(false);
+        cluster.want(1, 2, 3);
+        cluster.boot(1, 2);
+        cluster.simulation.run(Duration.ofSeconds(40));
+        cluster.boot(3);
+        cluster.awaitSettled();
+        addToAll(cluster.member(1), 1);
+        assertThat(cluster.replicasOf(cluster.group(0)))
+                .hasSize(3)
+                .allMatch(replica -> replica.status().version().application() == 2);
+        assertThat(cluster.warnings()).allMatch(line -> line.contains("waits for an answer from [n3]"));
     }
 
     @Test
