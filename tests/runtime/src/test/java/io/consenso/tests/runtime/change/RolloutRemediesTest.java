@@ -115,6 +115,23 @@ class RolloutRemediesTest extends BuildsTest {
     }
 
     @Test
+    void aNewDiskReplaysNoOutcomeOfAWithdrawnBuild() {
+        options.autoRaiseVersion(false);
+        begin(3);
+        rollOut(Build.ADDS_36, 2);
+        add(cluster.awaitLeader(SOON), 100);
+        rollOut(Build.FIRST, 1);
+        assertNewDiskGets(37);
+    }
+
+    @Test
+    void aNewDiskReplaysNoOutcomeThatTheRolloutHasNotCompared() {
+        add(begin(3), 100);
+        rollOut(Build.ADDS_36, 2);
+        assertNewDiskGets(101);
+    }
+
+    @Test
     void aCommandCanBeRemovedTogetherWithItsVersion() {
         add(begin(3), 100);
         rollOut(Build.FIRST, 2);

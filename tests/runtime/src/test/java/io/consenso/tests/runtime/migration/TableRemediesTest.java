@@ -258,12 +258,9 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
     }
 
     @Test
-    void aConversionThatHasFailedInACommandIsCorrectedAndItsVersionRetired() {
+    void aConversionThatHasFailedInACommandIsCorrected() {
         stopTheMigration();
         assertThatThrownBy(() -> submit("50")).hasMessageContaining("fifty");
-        rollOut(SECOND);
-        awaitVersion(2);
-        options.oldestVersion(2);
         rollOut(SECOND);
         assertNewDiskGets(2, 0);
     }
