@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.divergence;
 
+import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
@@ -217,6 +218,13 @@ public final class Outcomes implements StatePart {
             calls.discard();
         }
         calls.end(method);
+    }
+
+    /** Lets the seals refute a build that declares a migration to a version that the group has reached without one. */
+    public void migrationBegan(int version) {
+        calls.begin();
+        calls.change(Bytes.ofUtf8("migration to version " + version));
+        calls.end("migrationBegan");
     }
 
     private void useVersion(Version group) {

@@ -174,6 +174,9 @@ public final class Migrations implements StatePart {
             LOG.info("{}: the migration to version {} begins at entry {}", context.name(), next, index);
             hasNeverStopped = Format.CHECKED_MIGRATIONS.isPartOf(logged);
             begin(new MigrationStatus(inEffect + 1, 0, 0, Optional.empty()), index);
+            if (Format.CHECKED_MIGRATIONS.isPartOf(logged)) {
+                outcomes.migrationBegan(target());
+            }
         }
     }
 

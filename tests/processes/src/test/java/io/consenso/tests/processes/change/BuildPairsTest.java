@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -36,17 +37,27 @@ class BuildPairsTest {
 
     @TestFactory
     Stream<DynamicTest> aChangeWorksOrIsRefusedWithoutLoss() {
-        List<Change> changes = Changes.all().stream()
-                .filter(change -> change.name().matches(System.getProperty("consenso.change", ".*")))
-                .toList();
-        return IntStream.iterate(0, i -> i < changes.size(), i -> i + Seeds.stride())
-                .mapToObj(changes::get)
-                .map(change -> dynamicTest(change.name(), () -> rollOut(change)));
-    }
-
-    private void rollOut(Change change) {
+        List<Change> changes = named(System.getProperty("consenso.change", ".*"));
         long first = Long.getLong("consenso.seed", 1);
         int seeds = Integer.getInteger("consenso.seeds", Seeds.share(4));
+        return IntStream.iterate(0, i -> i < changes.size(), i -> i + Seeds.stride())
+                .mapToObj(changes::get)
+                .map(change -> dynamicTest(change.name(), () -> rollOut(change, first, seeds)));
+    }
+
+    /** With this seed, no member stops cleanly, so only the log shows that the step is late. */
+    @Test
+    void aLateStepIsRefusedWithoutASnapshot() {
+        rollOut(named("add an index to a past version carelessly").get(0), 3, 1);
+    }
+
+    private static List<Change> named(String pattern) {
+        return Changes.all().stream()
+                .filter(change -> change.name().matches(pattern))
+                .toList();
+    }
+
+    private void rollOut(Change change, long first, int seeds) {
         for (long seed = first; seed < first + seeds; seed++) {
             try (var simulation = new Simulation(seed)) {
                 Rollout.Plan plan = plan(change, simulation);
