@@ -26,7 +26,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * line for each test with its status, name, milliseconds and message, and then {@code END}.
  */
 public final class RunTests implements TestExecutionListener {
-    private static final int MESSAGE_LENGTH_MAX = 600;
+    private static final int MESSAGE_LENGTH_MAX = 2000;
 
     private final PrintStream results;
     private final Map<TestIdentifier, Long> startNanos = new ConcurrentHashMap<>();

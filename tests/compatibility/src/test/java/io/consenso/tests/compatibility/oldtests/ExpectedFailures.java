@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * releases, separated by commas, a test, and the word {@code hangs} if that test would never end.
  *
  * <p>The kind {@code Addition:} is for a test that demands that nothing is ever added. Its line ends with {@code says} and
- * a text that the failure must contain, so that the test still finds any other change.
+ * a text that the failure must contain, so that the test still finds any other change. It omits what is in braces.
  *
  * @param hanging the tests that are not run
  * @param messages what the failure of a test must say
@@ -86,7 +86,7 @@ record ExpectedFailures(Set<String> tests, Set<String> hanging, Map<String, Stri
     List<String> differences(Set<String> passed, Map<String, String> failures, Predicate<String> isWanted) {
         List<String> lines = new ArrayList<>();
         failures.forEach((test, message) -> {
-            if (!tests.contains(test) || !message.contains(messages.get(test))) {
+            if (!tests.contains(test) || !message.replaceAll("\\{.*?}", "{}").contains(messages.get(test))) {
                 lines.add(test + ": " + message);
             }
         });
