@@ -8,6 +8,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A consensus protocol as a deterministic object, which uses no clock, thread, I/O or logger of its own. Each kind of
@@ -80,6 +81,14 @@ public interface Engine<M> {
      * @param abstainNanos how much later than usual this replica starts an election, unless another one has begun
      */
     default void stepDownAndAbstain(long abstainNanos) {}
+
+    /**
+     * Reports the members that could not serve clients as leader, in place of those of the last call. They still vote and
+     * store entries, but a leader does not hand over to them. If this replica is among them, it refuses to take over, and
+     * gives the others time to win an election. It must start one in the end, because perhaps no other voter can win. A
+     * leader keeps leading. By default, ignored.
+     */
+    default void avoidAsLeaders(Set<PeerId> members) {}
 
     /**
      * Changes the members of the group. Ignored if this replica does not lead, if it is handing over, or if {@link

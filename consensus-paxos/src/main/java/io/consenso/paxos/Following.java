@@ -19,6 +19,7 @@ final class Following extends Phase {
     private boolean isLeaderHeard;
     private long heardAt;
     private long deadline;
+    private boolean hasAbstained;
 
     private Following(PaxosState state, long timeoutNanos) {
         super(state);
@@ -80,6 +81,7 @@ final class Following extends Phase {
 
     /** Restarts the election timer. Learners and witnesses have none. */
     void restartElectionTimer() {
+        hasAbstained = false;
         deadline = state().mayLead() ? state().now() + state().delays().timeoutNanos() : Long.MAX_VALUE;
     }
 
@@ -106,6 +108,15 @@ final class Following extends Phase {
 
     void tick() {
         reads.expire(state().now() - 2 * state().electionTimeoutNanos());
+        if (state().isAvoided(state().self())
+                && !hasAbstained
+                && state().now() >= wakeAtNanos()
+                && !state().isSoleVoter()) {
+            // The timers of all others end first. Only once, because perhaps none of them can win.
+            hasAbstained = true;
+            isLeaderHeard = false;
+            deadline = state().now() + 2 * state().delays().timeoutNanos();
+        }
     }
 
     @Override

@@ -73,6 +73,7 @@ final class LeadershipTransfer {
         if (successor.isEmpty()) {
             successor = candidates
                     .filter(this::canLead)
+                    .filter(voter -> !state.isAvoided(voter))
                     .max(Comparator.<PeerId>comparingLong(learner::knownAt).thenComparingLong(heardAt));
             isSuccessorTold = false;
             endsAt = state.now() + state.electionTimeoutNanos();

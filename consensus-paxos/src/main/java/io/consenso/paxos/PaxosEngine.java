@@ -206,6 +206,11 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     @Override
+    public void avoidAsLeaders(Set<PeerId> members) {
+        state.setAvoided(members);
+    }
+
+    @Override
     public void stepDownAndAbstain(long abstainNanos) {
         proposer.stepDownAndAbstain(abstainNanos);
     }

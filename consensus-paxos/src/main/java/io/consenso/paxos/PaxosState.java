@@ -22,6 +22,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -56,6 +57,7 @@ final class PaxosState {
     private long chosen;
     private long roundSeen;
     private long nowNanos;
+    private Set<PeerId> avoided = Set.of();
 
     PaxosState(Boot boot, PaxosOptions options, Records records, HardState hardState) {
         self = boot.self();
@@ -73,6 +75,15 @@ final class PaxosState {
         heartbeatNanos = options.heartbeatInterval().toNanos();
         delays = new ElectionDelays(electionTimeoutNanos, random);
         leaseGrant = new LeaseGrant(options.leaseTerms(), nowNanos);
+    }
+
+    void setAvoided(Set<PeerId> members) {
+        avoided = Set.copyOf(members);
+    }
+
+    /** Returns whether the member could not serve clients as leader. */
+    boolean isAvoided(PeerId member) {
+        return avoided.contains(member);
     }
 
     PeerId self() {

@@ -24,6 +24,7 @@ final class Follower extends RaftRole {
     private boolean isLeaderHeard;
     private long heardAt;
     private long deadline;
+    private boolean hasAbstained;
     private long acceptedTo = NOTHING;
 
     /** Whether a closed connection has shortened the election timeout, and no other candidate has extended it. */
@@ -91,6 +92,7 @@ final class Follower extends RaftRole {
 
     /** Restarts the election timer, for example after this replica has granted a vote (3.4). */
     void restartElectionTimer() {
+        hasAbstained = false;
         deadline = state().now() + timeoutNanos;
         isDeadlineEarly = false;
     }
@@ -129,6 +131,15 @@ final class Follower extends RaftRole {
     void tick() {
         // An answer that is two election timeouts late is considered lost.
         reads.expire(state().now() - 2 * state().electionTimeoutNanos());
+        if (state().isAvoided(state().self())
+                && !hasAbstained
+                && state().now() >= wakeAtNanos()
+                && !state().isSoleVoter()) {
+            // The timers of all others end first. Only once, because perhaps none of them can win.
+            hasAbstained = true;
+            isLeaderHeard = false;
+            deadline = state().now() + 2 * state().delays().timeoutNanos();
+        }
     }
 
     @Override

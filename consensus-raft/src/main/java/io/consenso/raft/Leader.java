@@ -151,6 +151,7 @@ final class Leader extends RaftRole {
         if (successor == null) {
             successor = candidates
                     .filter(this::canLead)
+                    .filter(peer -> !state().isAvoided(peer.peer()))
                     .max(Comparator.comparingLong(PeerProgress::match).thenComparingLong(PeerProgress::heardAt))
                     .orElse(null);
             isSuccessorTold = false;

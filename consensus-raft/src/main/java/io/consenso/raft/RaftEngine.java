@@ -13,6 +13,7 @@ import io.consenso.engine.Ready;
 import io.consenso.spi.Log;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Implements Raft's rules for all servers (extended paper, figure 2): compares terms, changes roles, and passes
@@ -175,7 +176,8 @@ final class RaftEngine implements Engine<Message> {
      */
     private void onTimeoutNow(PeerId from, Message.TimeoutNow request) {
         follow(from);
-        if (state.isVoter()
+        if (!state.isAvoided(state.self())
+                && state.isVoter()
                 && !state.isWitness(state.self())
                 && state.log().last().equals(request.last())) {
             become(Candidate.afterTransfer(state, from));
@@ -236,6 +238,11 @@ final class RaftEngine implements Engine<Message> {
         if (role instanceof Leader leader) {
             leader.resign();
         }
+    }
+
+    @Override
+    public void avoidAsLeaders(Set<PeerId> members) {
+        state.setAvoided(members);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.consenso.engine.parts.Outbox;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -37,6 +38,7 @@ final class RaftState {
     private long durableBatch;
     private long commitIndex;
     private long nowNanos;
+    private Set<PeerId> avoided = Set.of();
     private long extendedAt;
 
     RaftState(Boot boot, RaftOptions options, RaftLog log, HardState hardState) {
@@ -53,6 +55,15 @@ final class RaftState {
         electionTimeoutNanos = options.electionTimeout().toNanos();
         delays = new ElectionDelays(electionTimeoutNanos, random);
         extendedAt = nowNanos;
+    }
+
+    void setAvoided(Set<PeerId> members) {
+        avoided = Set.copyOf(members);
+    }
+
+    /** Returns whether the member could not serve clients as leader. */
+    boolean isAvoided(PeerId member) {
+        return avoided.contains(member);
     }
 
     PeerId self() {

@@ -11,6 +11,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
@@ -85,6 +86,11 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     @Override
     public void disconnected(PeerId peer) {
         inner().disconnected(peer);
+    }
+
+    @Override
+    public void avoidAsLeaders(Set<PeerId> members) {
+        inner().avoidAsLeaders(members);
     }
 
     @Override

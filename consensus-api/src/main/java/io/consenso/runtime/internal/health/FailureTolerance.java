@@ -16,6 +16,8 @@ import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +32,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     /**
-     * The sender knows no leader, has not caught up after a start or a snapshot, may have diverged, or its disk hangs.
+     * The sender knows no leader, has not caught up after a start or a snapshot, may have diverged, or cannot serve.
      */
     public static final int UNFIT = 4;
 
@@ -40,23 +42,33 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     private final EngineFactory<?> protocol;
     private final Pacing pacing;
     private final DiskSpace space;
+    private final ServingAbility ability;
     private final BooleanSupplier isSound;
     private final Map<PeerId, Report> reports = new ConcurrentHashMap<>();
     private boolean isFit;
     private volatile int tolerated;
 
-    /** @param isOld whether the peer reports a version of the library that lacks {@link Format#MEMBER_CALLS} */
-    private record Report(boolean isFit, boolean isOld, long heardAt) {}
+    /**
+     * What a peer has said about itself.
+     *
+     * @param isOld whether the peer reports a version of the library that lacks {@link Format#MEMBER_CALLS}
+     * @param heardAt on the clock of the engine
+     * @param firstNanos when the first of the frames in a row with this value of {@code isFit} arrived
+     * @param lastNanos when the last of them reached this task
+     */
+    private record Report(boolean isFit, boolean isOld, long heardAt, long firstNanos, long lastNanos) {}
 
     /**
      * Creates the task.
      *
      * @param isSound whether this replica has caught up, and its state is not disputed
      */
-    public FailureTolerance(ReplicaLoop<?> loop, Pacing pacing, DiskSpace space, BooleanSupplier isSound) {
+    public FailureTolerance(
+            ReplicaLoop<?> loop, Pacing pacing, DiskSpace space, ServingAbility ability, BooleanSupplier isSound) {
         super(loop);
         this.pacing = pacing;
         this.space = space;
+        this.ability = ability;
         this.isSound = isSound;
         context = loop.context();
         protocol = loop.setup().engine();
@@ -73,6 +85,28 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
         return report != null && report.isOld();
     }
 
+    /**
+     * Returns the voters with data that have been fit for this long after the given time, and still are. Returns none if
+     * too few voters answer for an election.
+     */
+    List<PeerId> successors(long sinceNanos, long fitNanos, long nowNanos) {
+        Membership members = loop.progress().membership();
+        long heardSince = loop.clock().time(nowNanos) - loop.setup().timeoutNanos();
+        List<PeerId> fit = new ArrayList<>();
+        int answering = members.isVoter(context.self()) ? 1 : 0;
+        for (PeerId voter : members.voters()) {
+            Report report = reports.get(voter);
+            if (report != null && report.heardAt() >= heardSince) {
+                answering++;
+                long reportedNanos = report.lastNanos() - Math.max(report.firstNanos(), sinceNanos);
+                if (report.isFit() && reportedNanos >= fitNanos && !members.isWitness(voter) && !space.isLow(voter)) {
+                    fit.add(voter);
+                }
+            }
+        }
+        return answering >= protocol.electionQuorum(members) ? fit : List.of();
+    }
+
     /** An older build would take the flag for a lack of space, and use no lease meanwhile. */
     @Override
     public int flagsFor(PeerId to) {
@@ -84,7 +118,7 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
         return isFit && loop.clock().isRunning() ? State.IDLE : State.WATCHING;
     }
 
-    /** No event reports that a voter is silent, or that the disk hangs. */
+    /** No event reports that a voter is silent. */
     @Override
     protected long dueAt(long nowNanos) {
         return loop.clock().nextSampleAt(nowNanos);
@@ -95,12 +129,10 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
         if (!isOtherStorage && (envelope.kind() == Envelope.Kind.ENGINE || envelope.kind() == Envelope.Kind.ASLEEP)) {
             boolean isOld = !Format.MEMBER_CALLS.isPartOf(envelope.version());
-            reports.put(
-                    from,
-                    new Report(
-                            (envelope.disks().space() & UNFIT) == 0,
-                            isOld,
-                            loop.clock().time(nowNanos)));
+            boolean isPeerFit = (envelope.disks().space() & UNFIT) == 0;
+            Report last = reports.get(from);
+            long first = last != null && last.isFit() == isPeerFit ? last.firstNanos() : nowNanos;
+            reports.put(from, new Report(isPeerFit, isOld, loop.clock().time(nowNanos), first, nowNanos));
             activate();
         }
     }
@@ -112,9 +144,7 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
 
     @Override
     protected void beforeMessages(Ready<?> ready, long nowNanos) {
-        isFit = isSound.getAsBoolean()
-                && ready.progress().leader().isPresent()
-                && !context.node().log().isWritingSince(nowNanos - ReplicaContext.HANGING_NANOS);
+        isFit = isSound.getAsBoolean() && ready.progress().leader().isPresent() && ability.canServe(context.self());
     }
 
     @Override

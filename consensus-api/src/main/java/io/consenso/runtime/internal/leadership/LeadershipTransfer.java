@@ -249,7 +249,8 @@ public final class LeadershipTransfer extends LoopTask {
                 .orElse(
                         request.isInProgress
                                 ? request.to + " has not taken over in time"
-                                : request.to + " cannot lead now: it does not answer, or its log is far behind");
+                                : request.to
+                                        + " cannot lead now: it does not answer, it hangs, or its log is far behind");
     }
 
     /** Fails all requests and refuses new ones. */

@@ -20,6 +20,8 @@ import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.finality.OutcomeConfirmations;
 import io.consenso.runtime.internal.health.CatchUp;
 import io.consenso.runtime.internal.health.FailureTolerance;
+import io.consenso.runtime.internal.health.HangingLeader;
+import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.internal.leadership.CommitWatch;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.membership.MembershipChanges;
@@ -48,6 +50,7 @@ final class Features {
     final DiskSpace space;
     final LeadershipTransfer transfer;
     final CatchUp catchUp;
+    final ServingAbility ability;
     final ClockRounds clocks;
     final DigestComparison digests;
     final DivergenceGuard guard;
@@ -73,6 +76,7 @@ final class Features {
         space = new DiskSpace(loop);
         transfer = new LeadershipTransfer(loop, space);
         catchUp = new CatchUp(loop);
+        ability = new ServingAbility(loop);
         clocks = new ClockRounds(loop);
         digests = new DigestComparison(loop, catchUp, transfer);
         Outcomes outcomes = digests.outcomes();
@@ -105,7 +109,7 @@ final class Features {
             versionProposals =
                     new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
             Pacing pacing = new Pacing(loop, members::isRequested);
-            tolerance = new FailureTolerance(loop, pacing, space, digests::isSound);
+            tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
             loop.register(tasks(versions, oldest, pacing));
             check.repeatDisputed();
         } catch (Throwable t) {
@@ -142,9 +146,11 @@ final class Features {
                 space,
                 transfer,
                 new CommitWatch(loop, space, transfer, snapshots.transfer()::isRestoring),
+                new HangingLeader(loop, ability, tolerance),
                 // These judge the result of the others.
                 catchUp,
                 pacing,
+                ability,
                 tolerance,
                 OutcomeConfirmations.install(loop, digests),
                 digests);

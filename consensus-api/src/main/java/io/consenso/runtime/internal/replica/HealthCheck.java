@@ -83,11 +83,9 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     private Optional<String> problem() {
         Optional<String> repair = parts.features.repairs.describe();
         Optional<String> difference = parts.features.guard.problem();
-        long longAgo = context.host().nanoTime() - ReplicaContext.HANGING_NANOS;
-        if (context.node().log().isWritingSince(longAgo)) {
-            return Optional.of("the disk hangs");
-        } else if (parts.apply.isBusySince(longAgo)) {
-            return Optional.of("the state machine or a callback hangs");
+        Optional<String> hang = parts.features.ability.problem(context.host().nanoTime());
+        if (hang.isPresent()) {
+            return hang;
         } else if (repair.isPresent()) {
             return repair;
         } else if (difference.isPresent()) {

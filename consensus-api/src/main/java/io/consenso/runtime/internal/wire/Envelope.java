@@ -42,6 +42,7 @@ public record Envelope(
     private static final byte ENGINE_WITH_DIGEST = 0x41;
 
     private static final int DIGEST_LENGTH = Long.BYTES + Integer.BYTES;
+    private static final int SLOWDOWN_BITS = 0x70;
     private static final Kind[] KINDS = Kind.values();
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -57,7 +58,7 @@ public record Envelope(
      *
      * @param ownCount its durable {@linkplain WriteCounts write count}
      * @param seenCount the highest write count that it has seen of the receiver's storage
-     * @param space the flags of {@link DiskSpace}, {@code FailureTolerance} and {@code VersionAgreement}
+     * @param space the flags of {@link DiskSpace}, the package {@code health} and {@code VersionAgreement}
      */
     public record Disks(long ownCount, long seenCount, byte space) {
         static final Disks UNKNOWN = new Disks(0, 0, (byte) 0);
@@ -282,8 +283,8 @@ public record Envelope(
                 fields.getLong(),
                 fields.getLong(),
                 new Version(Short.toUnsignedInt(fields.getShort()), fields.getInt()),
-                new Disks(fields.getLong(), fields.getLong(), (byte) (last & 0xf)),
-                last >> 4,
+                new Disks(fields.getLong(), fields.getLong(), (byte) (last & ~SLOWDOWN_BITS)),
+                (last & SLOWDOWN_BITS) >> 4,
                 content(frame));
     }
 }

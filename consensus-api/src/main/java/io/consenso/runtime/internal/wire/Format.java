@@ -54,6 +54,8 @@ public enum Format {
     PARKED_TIMERS(5, options -> true),
     /** A migration ends only when every member can use its result. */
     CHECKED_MIGRATIONS(5, options -> true),
+    /** A member says in its frames that it cannot serve, if the receiver reports this version. */
+    CANNOT_SERVE(5, options -> true),
     /** Members whose difference was accepted continue with one state. */
     CONVERGENCE(5, options -> true),
     /** Members tell each other which outcomes they have computed, so that a reply can wait for a majority. */

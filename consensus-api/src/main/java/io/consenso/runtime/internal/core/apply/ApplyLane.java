@@ -422,7 +422,7 @@ public final class ApplyLane {
 
     /** Returns the lane, for the tasks and timers of features. Any thread. */
     public Host.Lane lane() {
-        return lane;
+        return tasks.new FeatureLane();
     }
 
     public MachineCalls calls() {
@@ -513,6 +513,20 @@ public final class ApplyLane {
     /** Returns whether the entry or task in progress began before this time. Any thread. */
     public boolean isBusySince(long nanos) {
         return tasks.isBusySince(nanos);
+    }
+
+    /**
+     * Returns when the entry or task in progress began, or {@link Long#MAX_VALUE}. Any thread.
+     *
+     * @param withFeatures whether the tasks of {@link #lane} count
+     */
+    public long busySince(boolean withFeatures) {
+        return Math.min(tasks.stepBeganAt(), withFeatures ? tasks.featureBeganAt() : Long.MAX_VALUE);
+    }
+
+    /** Sets what runs at the beginning of each task, when {@link #busySince} already shows it. Any thread. */
+    public void setBeforeTask(@Nullable Runnable listener) {
+        tasks.setBeforeTask(listener);
     }
 
     /** Finishes the entry that is being applied, and starts no other one. Does not wait. Call {@link #close} later. */

@@ -7,6 +7,7 @@ import io.consenso.spi.Host;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** Submits the tasks of the apply lane that call the application's code, and measures their duration. Thread-safe. */
 final class ApplyTasks {
@@ -29,6 +30,8 @@ final class ApplyTasks {
     private boolean isUnmeasured;
 
     private volatile long busySinceNanos = Long.MAX_VALUE;
+    private volatile long featureSinceNanos = Long.MAX_VALUE;
+    private volatile @Nullable Runnable beforeTask;
     private volatile boolean isClosed;
 
     /**
@@ -48,6 +51,7 @@ final class ApplyTasks {
         return lane.repeated(() -> {
             long start = host.nanoTime();
             busySinceNanos = start;
+            reportTask();
             task.run();
             busySinceNanos = Long.MAX_VALUE;
             isQuick = isUnmeasured ? isQuick : host.nanoTime() - start < QUICK_NANOS;
@@ -133,5 +137,50 @@ final class ApplyTasks {
 
     long stepBeganAt() {
         return busySinceNanos;
+    }
+
+    long featureBeganAt() {
+        return featureSinceNanos;
+    }
+
+    void setBeforeTask(@Nullable Runnable listener) {
+        beforeTask = listener;
+    }
+
+    private void reportTask() {
+        Runnable listener = beforeTask;
+        if (listener != null) {
+            listener.run();
+        }
+    }
+
+    /** The lane as features see it. Their tasks can hang too, for example in the capture of a snapshot. */
+    final class FeatureLane implements Host.Lane {
+        @Override
+        public void execute(Runnable task) {
+            lane.execute(() -> run(task));
+        }
+
+        @Override
+        public void defer(Runnable task) {
+            lane.defer(() -> run(task));
+        }
+
+        @Override
+        public void after(long delayNanos, Runnable task) {
+            lane.after(delayNanos, () -> run(task));
+        }
+
+        @Override
+        public void close() {
+            throw new UnsupportedOperationException("only the core closes the apply lane");
+        }
+
+        private void run(Runnable task) {
+            featureSinceNanos = host.nanoTime();
+            reportTask();
+            task.run();
+            featureSinceNanos = Long.MAX_VALUE;
+        }
     }
 }

@@ -138,8 +138,10 @@ class ReplicaCallbackTest extends ReplicaTest {
             }
             answers.add(replica(leader).query(Bytes.EMPTY, ReadMode.LINEARIZABLE));
         });
-        assertUndisturbed(leader, others(leader));
+        run(TIMEOUT.toMillis() + 1_000);
         assertThat(answers).allMatch(CompletableFuture::isDone);
+        assertThat(cluster.awaitLeader(SOON)).isNotEqualTo(leader);
+        assertUndisturbed(cluster.awaitLeader(SOON), others(leader));
         run(LONG.toMillis());
         assertThat(returned).isEqualTo(1);
         assertAllAgree();

@@ -1,0 +1,108 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.health;
+
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.Style;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/**
+ * Lets a leader whose state hangs hand over to a voter that does better. Without one it stays, because it still commits
+ * for the other members. Loop lane only.
+ *
+ * <p>A voter does better if it has been fit throughout a <em>grace period</em> in which the leader was in one call. That
+ * period is longer than a voter needs to report a hang, so a command that is slow everywhere finds no successor.
+ *
+ * <p>Some slow work follows the leader, such as the queries of remote clients. So every member doubles the period when it
+ * sees a hanging leader replaced, until no leader has hung for a minute.
+ *
+ * <p>A leader whose disk hangs cannot vote for its successor. {@code DiskLag} and {@code CommitWatch} replace it, because
+ * they know whether the others can do without it.
+ */
+public final class HangingLeader extends LoopTask {
+    private static final Logger LOG = ForeignText.logger(HangingLeader.class);
+    private static final long REPORT_NANOS_MIN = Duration.ofSeconds(1).toNanos();
+    private static final long RESET_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long GRACE_NANOS_MAX = Duration.ofHours(1).toNanos();
+
+    private final ServingAbility ability;
+    private final FailureTolerance tolerance;
+    private final long firstGraceNanos;
+    private long graceNanos;
+    private long resetAt = Long.MIN_VALUE;
+
+    /** The last known leader, if it could not serve. */
+    private Optional<PeerId> hanging = Optional.empty();
+
+    private long retryAt = Long.MIN_VALUE;
+    private int attempts;
+    private boolean hasAsked;
+
+    public HangingLeader(ReplicaLoop<?> loop, ServingAbility ability, FailureTolerance tolerance) {
+        super(loop);
+        this.ability = ability;
+        this.tolerance = tolerance;
+        long reportNanos = Math.max(REPORT_NANOS_MIN, loop.setup().timeoutNanos());
+        // In the other styles, the leader executes a command first, and a successor would have to start it again.
+        long commandNanos =
+                loop.setup().style() == Style.ACTIVE ? 0 : loop.context().deadline(0);
+        firstGraceNanos = Math.min(GRACE_NANOS_MAX, Math.max(ReplicaContext.HANGING_NANOS + reportNanos, commandNanos));
+        graceNanos = firstGraceNanos;
+    }
+
+    @Override
+    protected State state() {
+        return loop.progress().leader().map(ability::canServe).orElse(true) ? State.IDLE : State.WATCHING;
+    }
+
+    @Override
+    protected void afterProposals(long nowNanos) {
+        if (!loop.isLeader() || hanging.isEmpty() || ability.isDiskHanging(nowNanos)) {
+            return;
+        }
+        // Only a recent frame shows that a voter is still fit.
+        loop.peers().recheckAll();
+        long since = ability.stateBusySince();
+        if (since != NEVER && nowNanos >= retryAt && loop.progress().successor().isEmpty()) {
+            List<PeerId> better = tolerance.successors(since, graceNanos, nowNanos);
+            if (!better.isEmpty()) {
+                hasAsked = true;
+                loop.engine().transferLeadership(better.get(Math.floorMod(attempts++, better.size())));
+            }
+        }
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        if (hasAsked && progress.successor().isPresent()) {
+            // Commands wait during an attempt, so one that fails is not repeated at once.
+            retryAt = nowNanos + loop.setup().timeoutNanos() + firstGraceNanos;
+            LOG.warn(
+                    "{}: hands leadership over to {}, because the state machine or a callback hangs; take a thread dump",
+                    loop.context().name(),
+                    progress.successor().get());
+        }
+        hasAsked = false;
+        if (progress.leader().isPresent()) {
+            adjustGrace(progress.leader(), nowNanos);
+        }
+    }
+
+    private void adjustGrace(Optional<PeerId> leader, long nowNanos) {
+        if (hanging.isPresent()) {
+            resetAt = nowNanos + RESET_NANOS;
+            graceNanos = hanging.equals(leader) ? graceNanos : Math.min(2 * graceNanos, GRACE_NANOS_MAX);
+        } else if (nowNanos >= resetAt) {
+            graceNanos = firstGraceNanos;
+        }
+        hanging = leader.filter(peer -> !ability.canServe(peer));
+    }
+}

@@ -1,0 +1,153 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.health;
+
+import io.consenso.PeerId;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.EnvelopeFields;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Decides whether this replica can serve, and learns the same about its peers. A replica cannot serve while a write or a
+ * step of the apply lane has lasted for {@link ReplicaContext#HANGING_NANOS}.
+ *
+ * <p>Such a replica still votes. But it is not ready, the engines avoid it as leader, {@link FailureTolerance} does not
+ * count it, and {@link HangingLeader} replaces it. They all ask this class, so another reason for which the state is
+ * unavailable needs only a time in {@link #stateBusySince} and a text in {@link #problem}.
+ *
+ * <p>Loop lane only, unless a method says otherwise.
+ */
+public final class ServingAbility extends LoopTask implements EnvelopeFields {
+    /** Unlike {@link FailureTolerance#UNFIT}, it is not set for a replica that only catches up or is in a dispute. */
+    private static final int CANNOT_SERVE = 0x80;
+
+    private final ReplicaContext context;
+    private final Set<PeerId> unable = new HashSet<>();
+
+    /** The peers that understand the flag. An older build would take it for a slow clock. */
+    private final Set<PeerId> readers = new HashSet<>();
+
+    private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+    private boolean hasChanged;
+    private boolean isStateHanging;
+
+    public ServingAbility(ReplicaLoop<?> loop) {
+        super(loop);
+        context = loop.context();
+    }
+
+    /** Returns why this replica cannot serve. Any thread. */
+    public Optional<String> problem(long nowNanos) {
+        if (isDiskHanging(nowNanos)) {
+            return Optional.of("the disk hangs");
+        }
+        return isStateHanging(nowNanos) ? Optional.of("the state machine or a callback hangs") : Optional.empty();
+    }
+
+    boolean isDiskHanging(long nowNanos) {
+        return context.node().log().isWritingSince(nowNanos - ReplicaContext.HANGING_NANOS);
+    }
+
+    private boolean isStateHanging(long nowNanos) {
+        return stateBusySince() < nowNanos - ReplicaContext.HANGING_NANOS;
+    }
+
+    /** Returns since when the state is unavailable, or {@link #NEVER}. To restore a fetched snapshot may take long. */
+    long stateBusySince() {
+        return loop.apply().busySince(loop.progress().fetch().isEmpty());
+    }
+
+    /** Returns false if the member is known to be unable to serve. */
+    boolean canServe(PeerId member) {
+        return !unable.contains(member);
+    }
+
+    @Override
+    public int flagsFor(PeerId to) {
+        return !canServe(context.self()) && readers.contains(to) ? CANNOT_SERVE : 0;
+    }
+
+    /** A state that hangs keeps its group awake. A disk does not, because all groups of the node share it. */
+    @Override
+    protected State state() {
+        if (isStateHanging) {
+            return State.BUSY;
+        }
+        return canServe(context.self()) && !hasChanged ? State.IDLE : State.WATCHING;
+    }
+
+    @Override
+    protected long dueAt(long nowNanos) {
+        long hangsAt = Math.min(stateBusySince(), nowNanos) + ReplicaContext.HANGING_NANOS;
+        return Math.min(hangsAt, loop.clock().nextSampleAt(nowNanos));
+    }
+
+    @Override
+    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
+        if (!isOtherStorage && envelope.kind() == Envelope.Kind.ENGINE) {
+            record(from, (envelope.disks().space() & CANNOT_SERVE) == 0);
+            if (Format.CANNOT_SERVE.isPartOf(envelope.version())) {
+                readers.add(from);
+            } else {
+                readers.remove(from);
+            }
+        } else if (!isOtherStorage && envelope.kind() == Envelope.Kind.ASLEEP) {
+            // A sleeping peer would not report that its disk has recovered.
+            record(from, true);
+        }
+    }
+
+    @Override
+    protected void onDisconnect(PeerId peer, long nowNanos) {
+        readers.remove(peer);
+        record(peer, true);
+    }
+
+    private void record(PeerId member, boolean canServe) {
+        if (canServe ? unable.remove(member) : unable.add(member)) {
+            hasChanged = true;
+            loop.activateAll();
+        }
+    }
+
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        isStateHanging = isStateHanging(nowNanos);
+        record(context.self(), !isStateHanging && !isDiskHanging(nowNanos));
+        // Also without a change, because the engine may be new.
+        if (hasChanged || !unable.isEmpty()) {
+            hasChanged = false;
+            loop.engine().avoidAsLeaders(Set.copyOf(unable));
+        }
+    }
+
+    /** No heartbeat runs the loop of a sleeping replica, so the work of its apply lane needs a timer. */
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        boolean isAsleep = !loop.clock().isRunning();
+        loop.apply().setBeforeTask(isAsleep ? this::checkLater : null);
+        if (isAsleep && stateBusySince() != NEVER) {
+            checkLater();
+        }
+    }
+
+    /** Any thread. */
+    private void checkLater() {
+        if (isCheckScheduled.compareAndSet(false, true)) {
+            loop.lane().lane().after(ReplicaContext.HANGING_NANOS + POLL_NANOS, () -> {
+                isCheckScheduled.set(false);
+                if (stateBusySince() != NEVER) {
+                    announce();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,193 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.Role;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.runtime.fixture.ReplicaTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests who leads while the state machine or a callback hangs. The election timeout is one second. */
+class HangingLeaderTest extends ReplicaTest {
+    private static final Duration FOR_EVER = Duration.ofHours(1);
+
+    @Test
+    void aRemoteCommandOutlivesALeaderThatHangsInIt() {
+        options.servesClients(true);
+        PeerId leader = started(1);
+        SimulatedNode outside = simulation.node(PeerId.of("client"));
+        hooks(leader).apply = command -> node(leader).takes(FOR_EVER);
+        CompletableFuture<Bytes> reply =
+                outside.call(() -> Client.open(outside.transport(), GROUP, ClientOptions.defaults(), outside.host())
+                        .propose(Bytes.EMPTY));
+        assertThat(cluster.await(reply, SOON).toLong()).isEqualTo(2);
+        assertReplaced(leader);
+    }
+
+    @Test
+    void handsOverIfTheCaptureOfASnapshotHangs() {
+        PeerId leader = started(1);
+        hooks(leader).snapshot = () -> node(leader).takes(FOR_EVER);
+        var unused = cluster.checkpoint(leader);
+        assertReplaced(leader);
+    }
+
+    @Test
+    void handsOverIfACallbackBeginsToHangDuringSleep() {
+        options.sleepAfter(Duration.ofMillis(500));
+        PeerId leader = started(1);
+        run(20_000);
+        hang(leader, FOR_EVER);
+        assertReplaced(leader);
+    }
+
+    @Test
+    void handsOverWithoutTheFlagThatOlderBuildsWouldMisread() {
+        options.libraryVersion(4);
+        PeerId leader = started(1);
+        List<Byte> flags = new ArrayList<>();
+        simulation.network().filter((from, to, group, frame) -> {
+            if (Envelope.Kind.ENGINE.isOf(frame)) {
+                flags.add(frame.get(Envelope.LENGTH - 1));
+            }
+            return Verdict.DELIVER;
+        });
+        hang(leader, FOR_EVER);
+        assertReplaced(leader);
+        assertThat(flags).isNotEmpty().allMatch(last -> last >= 0);
+    }
+
+    @Test
+    void commandsThatAreSlowEverywhereCauseNoElection() {
+        PeerId leader = started(1);
+        long epoch = cluster.status(leader).epoch();
+        for (PeerId peer : cluster.peers()) {
+            hooks(peer).apply = command -> node(peer).takes(Duration.ofMillis(peer.equals(leader) ? 6_400 : 6_000));
+        }
+        for (int i = 0; i < 5; i++) {
+            var unused = send(leader, "slow");
+            run(5_000);
+        }
+        run(10_000);
+        assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void slowWorkThatFollowsTheLeaderMovesItOnce() {
+        PeerId first = started(1);
+        hang(first, Duration.ofSeconds(5));
+        assertReplaced(first);
+        PeerId second = cluster.awaitLeader(SOON);
+        for (int i = 0; i < 4; i++) {
+            hang(second, Duration.ofSeconds(5));
+            run(20_000);
+            assertThat(cluster.leader()).contains(second);
+        }
+        run(60_000);
+        hang(second, FOR_EVER);
+        assertReplaced(second);
+    }
+
+    @Test
+    void aHangingVoterDoesNotCountUntilItRecovers() {
+        options.sleepAfter(Duration.ofMillis(500));
+        PeerId leader = started(1);
+        PeerId voter = others(leader).get(0);
+        hang(voter, Duration.ofSeconds(10));
+        run(5_000);
+        assertThat(replica(leader).toleratedFailures()).hasValue(0);
+        assertThat(failureOf(cluster.transferLeadership(leader, voter))).hasMessageContaining("hangs");
+        run(7_000);
+        assertThat(replica(leader).toleratedFailures()).hasValue(1);
+        cluster.await(cluster.transferLeadership(leader, voter), SOON);
+    }
+
+    @Test
+    void aHangingVoterIsNotElected() {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
+            for (int place = 0; place < 2; place++) {
+                PeerId leader = started(seed);
+                PeerId voter = others(leader).get(place);
+                hang(voter, FOR_EVER);
+                run(2_500);
+                cluster.crash(leader);
+                assertThat(cluster.awaitLeader(SOON)).isNotIn(leader, voter);
+            }
+        }
+    }
+
+    @Test
+    void aHangingVoterIsElectedIfThereIsNoOther() {
+        PeerId leader = started(1);
+        others(leader).forEach(peer -> hang(peer, FOR_EVER));
+        run(2_500);
+        cluster.crash(leader);
+        runUntil(() ->
+                others(leader).stream().anyMatch(peer -> cluster.status(peer).role() == Role.LEADER));
+    }
+
+    @Test
+    void aHangingVoterWithTheNewestLogPassesItOn() {
+        PeerId leader = started(1);
+        PeerId behind = others(leader).get(0);
+        hang(others(leader).get(1), FOR_EVER);
+        simulation.network().cut(leader, behind);
+        propose(leader, "missed");
+        run(2_500);
+        cluster.crash(leader);
+        runUntil(() -> cluster.status(behind).role() == Role.LEADER);
+        assertThat(propose(behind, "next")).isEqualTo(3);
+    }
+
+    @Test
+    void aPreferredLeaderReturnsOnlyWhenItHasRecovered() {
+        PeerId preferred = PeerId.of("n1");
+        options.preferredLeaders(List.of(preferred));
+        started(1);
+        runUntil(() -> cluster.status(preferred).role() == Role.LEADER);
+        run(1_000);
+        hang(preferred, Duration.ofSeconds(30));
+        assertReplaced(preferred);
+        long epoch = cluster.status(preferred).epoch();
+        run(24_000);
+        assertThat(cluster.status(preferred).epoch()).isEqualTo(epoch);
+        runUntil(() -> cluster.status(preferred).role() == Role.LEADER);
+    }
+
+    private PeerId started(long seed) {
+        PeerId leader = start(3, seed);
+        propose(leader, "first");
+        run(1_000);
+        return leader;
+    }
+
+    private void hang(PeerId peer, Duration time) {
+        var unused = cluster.call(
+                peer,
+                replica -> replica.query(Bytes.EMPTY, ReadMode.LOCAL)
+                        .thenRun(() -> node(peer).takes(time)));
+    }
+
+    private void assertReplaced(PeerId former) {
+        run(4_000);
+        PeerId leader = cluster.leader().orElseThrow();
+        assertThat(leader).isNotEqualTo(former);
+        propose(leader, "served");
+        assertThat(replica(leader).toleratedFailures()).hasValue(0);
+        assertThat(cluster.halted()).isEmpty();
+    }
+}
