@@ -381,8 +381,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
      * knows that; on other replicas, the result is empty. This is cheap, and does not wake the group.
      *
      * <p>A voter counts if it answers with its own storage, has the log that it needs to be {@linkplain #health ready},
-     * and its disk has space and does not hang. A silent one counts for a few more seconds, and longer while many
-     * groups are awake. While old and new voters decide together, the result is the lower one of both.
+     * has disk space, and neither its disk nor its state machine hangs. A silent one counts for a few more seconds, and
+     * longer while many groups are awake. While old and new voters decide together, the result is the lower one of both.
      */
     public OptionalInt toleratedFailures() {
         return running.toleratedFailures();
