@@ -90,8 +90,10 @@ final class Proposer {
      * Starts phase 1 for the leader. A late request is ignored: since then, the leader has resumed and proposed more.
      */
     void onTakeOver(TakeOver request) {
-        if (!state.isAvoided(state.self())
-                && state.mayLead()
+        if (state.isAvoided(state.self())) {
+            return;
+        }
+        if (state.mayLead()
                 && state.chosen() >= request.watermark()
                 && state.records().last() == request.last()) {
             Optional<Long> predecessor = Optional.of(request.ballot())

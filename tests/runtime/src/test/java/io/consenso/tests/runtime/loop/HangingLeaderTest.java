@@ -168,6 +168,16 @@ class HangingLeaderTest extends ReplicaTest {
         runUntil(() -> cluster.status(preferred).role() == Role.LEADER);
     }
 
+    @Test
+    void handsOverPastAWitness() {
+        prepare(3, 1);
+        cluster.witnesses(cluster.peer(1)).start();
+        PeerId leader = cluster.awaitLeader(SOON);
+        propose(leader, "first");
+        hang(leader, FOR_EVER);
+        assertReplaced(leader);
+    }
+
     private PeerId started(long seed) {
         PeerId leader = start(3, seed);
         propose(leader, "first");

@@ -98,6 +98,22 @@ class ManyGroupsTest extends EngineTest {
     }
 
     @Test
+    void onlyTheGroupThatHangsChangesItsLeader() {
+        start(2, PEERS);
+        start(30, List.of(FIRST));
+
+        var unused = simulation
+                .node(FIRST)
+                .call(() -> replica(0, FIRST)
+                        .propose(Bytes.EMPTY)
+                        .thenRun(() -> simulation.node(FIRST).takes(Duration.ofHours(1))));
+        simulation.run(Duration.ofSeconds(8));
+
+        assertThat(replica(0, SECOND).status().leader().orElseThrow()).isNotEqualTo(FIRST);
+        assertThat(replica(1, SECOND).status().leader()).contains(FIRST);
+    }
+
+    @Test
     void followersWithFewGroupsKeepALeaderWithMany() {
         start(1, PEERS);
         Replica leader = replica(0, FIRST);
