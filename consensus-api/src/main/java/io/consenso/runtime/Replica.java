@@ -359,12 +359,12 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /**
-     * Returns whether the autopilot waits to found this group, and has heard of no existing one. A group that a rolling
+     * Returns whether this replica waits to found its group, and has heard of no existing one. A group that a rolling
      * upgrade adds is founded only when the last process has it. So a readiness probe that covers other groups, too, must
-     * leave this replica out.
+     * leave this replica out. The result is false for the first few seconds, in which an existing group would answer.
      */
     public boolean awaitsFounding() {
-        return awaitsFounding;
+        return awaitsFounding || running.awaitsFounding();
     }
 
     /**

@@ -141,6 +141,15 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
         return running.health();
     }
 
+    /**
+     * Returns whether a rolling upgrade is adding these partitions. They are founded only when the last node runs them, so a
+     * readiness probe that also covers other groups must leave them out meanwhile. The result is false once this node has
+     * been ready, or has heard that they were founded without its disk.
+     */
+    public boolean awaitsFounding() {
+        return running.awaitsFounding();
+    }
+
     /** Returns a line for operators that says what the partitions wait for, with the remedy. The node may be ready meanwhile. */
     public Optional<String> advice() {
         return running.advice();

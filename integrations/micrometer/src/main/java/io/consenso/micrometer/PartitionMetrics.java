@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.micrometer;
 
-import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.partitions.Partitions;
@@ -128,12 +127,8 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
     }
 
     Probe.Subject probed() {
-        Health health = partitions.health();
         return new Probe.Subject(
-                name(),
-                health,
-                advice(partitions, Probe::adviceWithHolds),
-                !health.isReady() && partitions.replicas().isEmpty());
+                name(), partitions.health(), advice(partitions, Probe::adviceWithHolds), partitions.awaitsFounding());
     }
 
     /** Removes the meters. Call it before you bind new partitions with the same tags. */

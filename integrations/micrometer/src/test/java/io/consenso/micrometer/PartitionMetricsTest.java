@@ -48,14 +48,25 @@ class PartitionMetricsTest {
     }
 
     private Running start(String id) {
+        return start(id, COUNT, false);
+    }
+
+    private Running start(String id, int count, boolean hasGroup) {
         SimulatedNode process = simulation.node(PeerId.of(id));
         wanted.put(PeerId.of(id), id);
         process.run(() -> {
             try {
                 Storage storage = process.storage();
                 Node node = Node.start(process.transport(), self -> storage, process.host());
+                if (hasGroup) {
+                    node.replica("of-" + id)
+                            .engine(Raft.engine())
+                            .stateMachine(new RegisterMachine())
+                            .voters(List.of(node.self()))
+                            .start();
+                }
                 Partitions partitions = Partitions.builder("orders")
-                        .partitions(COUNT)
+                        .partitions(count)
                         .copies(1)
                         .engine(Raft.engine())
                         .stateMachine(partition -> new RegisterMachine())
@@ -162,5 +173,36 @@ class PartitionMetricsTest {
         assertThat(get(a, "/live")).isEqualTo("503 closed\n");
         next.close();
         assertThat(get(a, "/metrics")).doesNotContain("orders");
+    }
+
+    @Test
+    @Tag("slow")
+    void partitionsThatARolloutAddsNeverMakeAnUpgradedNodeUnready() {
+        wanted.put(simulation.node(PeerId.of("b")).peer(), "b");
+        Running a = start("a", COUNT, true);
+        runUntil(() -> get(a, "/ready").startsWith("200"));
+
+        Running b = start("b", COUNT, true);
+
+        runUntil(() -> {
+            assertThat(get(a, "/ready")).startsWith("200");
+            assertThat(b.partitions().awaitsFounding()).isFalse();
+            return !a.partitions().awaitsFounding() && get(b, "/ready").startsWith("200");
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void anotherGroupDoesNotMakeANodeReadyThatIsOutsideItsPartitions() {
+        Running a = start("a");
+        runUntil(() -> a.partitions().health().isReady());
+        Running added = start("b", COUNT, true);
+        runUntil(() -> get(added, "/ready").startsWith("200"));
+        assertThat(added.partitions().health().isReady()).isTrue();
+
+        Running refused = start("c", COUNT + 1, true);
+        simulation.run(Duration.ofSeconds(5));
+
+        assertThat(get(refused, "/ready")).startsWith("503 orders: ");
     }
 }

@@ -27,6 +27,7 @@ public final class Bootstrap extends LoopTask {
     private final GroupFormation formation;
     private final JoinHandshake joinHandshake;
     private final GroupIdInquiry inquiry;
+    private final FoundingWatch watch;
     private final boolean isBackup;
     private Consumer<Hello> listener = hello -> {};
 
@@ -42,6 +43,11 @@ public final class Bootstrap extends LoopTask {
         joinHandshake = formation.joinHandshake();
         inquiry = new GroupIdInquiry(loop.context());
         founding = formation.founding();
+        watch = new FoundingWatch(
+                loop.context().self(),
+                stored,
+                loop.setup().founders().isPresent(),
+                loop.context().host().nanoTime());
         isBackup = stored.isRestored();
         Optional<Membership> members = current.restored()
                 .map(SnapshotMeta::membership)
@@ -83,6 +89,11 @@ public final class Bootstrap extends LoopTask {
         return new Standing(forming.isPresent() ? Standing.Phase.FOUNDING : unbound, forming, stored.storageId());
     }
 
+    /** Returns whether the voters in the settings are still founding a new group. Any thread. */
+    public boolean awaitsFounding() {
+        return watch.awaitsFounding();
+    }
+
     @Override
     protected State state() {
         return joinHandshake.awaitsReplies() ? State.WATCHING : State.IDLE;
@@ -114,6 +125,14 @@ public final class Bootstrap extends LoopTask {
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
         joinHandshake.sendHellos(nowNanos);
+        watch.afterPoll(nowNanos);
+    }
+
+    @Override
+    protected void onLeader(Progress before, Progress after) {
+        if (after.leader().isPresent()) {
+            watch.end();
+        }
     }
 
     @Override
@@ -128,11 +147,15 @@ public final class Bootstrap extends LoopTask {
         if (envelope.kind() == Envelope.Kind.STORAGE_MISMATCH) {
             StorageMismatch report =
                     Headers.parse(envelope.content(), StorageMismatch.parser()).header();
+            watch.end();
             formation.mismatches().onReport(from, envelope.storageId(), report);
         } else if (envelope.kind() == Envelope.Kind.CONFIG_MISMATCH) {
-            formation.onConfigMismatch(Hello.parse(from, envelope));
+            Hello refusal = Hello.parse(from, envelope);
+            watch.onHello(refusal);
+            formation.onConfigMismatch(refusal);
         } else {
             Hello hello = Hello.parse(from, envelope);
+            watch.onHello(hello);
             if (formation.onHello(hello, loop.progress().leader().isPresent())) {
                 listener.accept(hello);
             }

@@ -299,6 +299,10 @@ public final class RunningReplica implements ServedReplica {
         return features.bootstrap.standing();
     }
 
+    public boolean awaitsFounding() {
+        return features.bootstrap.awaitsFounding() && health().isLive();
+    }
+
     public boolean isWitness() {
         return !setup.kind().hasState();
     }

@@ -80,6 +80,14 @@ final class Bootstrap {
         }
     }
 
+    boolean hasMetDirectory() {
+        return hasMetDirectory;
+    }
+
+    boolean missesAnswers(WantedList list) {
+        return list.members().keySet().stream().anyMatch(node -> !node.equals(self) && !answers.containsKey(node));
+    }
+
     /** Takes the next step. Returns what this node waits for. */
     Advice proceed(WantedList list, Hello own, long nowNanos) {
         answers.values()

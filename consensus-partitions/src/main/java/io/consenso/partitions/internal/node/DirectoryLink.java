@@ -132,6 +132,16 @@ final class DirectoryLink {
         return unwanted;
     }
 
+    /** Returns whether this node follows a directory, or has heard of one. */
+    boolean knowsDirectory() {
+        return store.record().hasDirectory() || bootstrap.hasMetDirectory();
+    }
+
+    /** Returns whether a wanted node does not answer in the search for the directory. */
+    boolean missesAnswers() {
+        return bootstrap.missesAnswers(reader.get());
+    }
+
     Optional<Controller> controller() {
         return leading.map(Leading::controller);
     }

@@ -57,6 +57,7 @@ public final class PartitionNode {
     private final WaitLog waits;
     private final LeaderLog leaders;
     private final NodeHealth health;
+    private final RolloutWatch rollout;
     private final Router router;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
@@ -82,6 +83,7 @@ public final class PartitionNode {
         waits = new WaitLog(LOG, name, Level.INFO, QUIET_NANOS, settings.intervalNanos());
         health = new NodeHealth(
                 settings, self, store, replicas, agent, link, factory, advice -> waits.text(advice, host.nanoTime()));
+        rollout = new RolloutWatch(settings, node, store, link, health);
         ReplicaOptions options = settings.replicas();
         router = new Router(
                 channel,
@@ -130,6 +132,10 @@ public final class PartitionNode {
         return copies.isReady() ? router.health() : copies;
     }
 
+    public boolean awaitsFounding() {
+        return rollout.awaitsFounding() && health().isLive();
+    }
+
     public Optional<String> advice() {
         return health.advice();
     }
@@ -151,6 +157,7 @@ public final class PartitionNode {
 
     private void tick() {
         link.tick();
+        rollout.tick();
         waits.update(health.awaited(), host.nanoTime());
         leaders.tick(host.nanoTime());
         if (isDraining && isDrained()) {

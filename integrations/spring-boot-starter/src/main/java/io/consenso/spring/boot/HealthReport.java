@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -23,17 +22,28 @@ import java.util.stream.Stream;
  * @param status the code of one of Actuator's statuses
  */
 record HealthReport(String status, Map<String, Object> details) {
-    /** Returns the health of a node. The exempt groups and partitions need not be ready. */
-    static Health probe(Node node, PartitionSets sets, Predicate<Replica> isExempt, Predicate<Partitions> areExempt) {
-        Stream<Health> ofGroups = sets.otherReplicas(node).stream()
-                .map(replica -> named(replica.group(), replica.health(), isExempt.test(replica)));
-        return Stream.concat(ofGroups, sets.healths(areExempt))
+    /**
+     * Returns the health of a node, which is ready if all its groups and partitions are.
+     *
+     * @param allowsRollout whether to leave out those that await their founding, unless all do. They are founded only when
+     *     all members run them, so a rolling restart that adds one would never end otherwise
+     */
+    static Health probe(Node node, PartitionSets sets, boolean allowsRollout) {
+        List<Replica> replicas = sets.otherReplicas(node);
+        boolean exempts = allowsRollout
+                && !(replicas.stream().allMatch(Replica::awaitsFounding)
+                        && sets.all().stream().allMatch(Partitions::awaitsFounding));
+        return Stream.concat(
+                        replicas.stream()
+                                .map(each -> named(each.group(), each.health(), exempts && each.awaitsFounding())),
+                        sets.all().stream()
+                                .map(each -> named(each.name(), each.health(), exempts && each.awaitsFounding())))
                 .filter(health -> !health.isReady())
                 .min(Comparator.comparing(Health::isLive))
                 .orElseGet(() -> new Health(true, Optional.empty()));
     }
 
-    static Health named(String name, Health health, boolean isExempt) {
+    private static Health named(String name, Health health, boolean isExempt) {
         return new Health(
                 health.isLive(),
                 health.problem().filter(any -> !isExempt || !health.isLive()).map(text -> name + ": " + text));

@@ -7,7 +7,6 @@ import io.consenso.Health;
 import io.consenso.PathText;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
-import io.consenso.Standing;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.engine.EngineFactory;
@@ -35,9 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -57,18 +54,10 @@ final class MemberGroups extends Groups {
     private final PartitionSets sets;
     private final WatchedMembers holders;
     private final Path data;
-    private final long storageId;
     private final Node node;
     private final List<Autopilot> autopilots = new CopyOnWriteArrayList<>();
 
-    /** Without the autopilot: the groups that were not formed when they started, and have not been ready since. */
-    private final Set<String> forming = ConcurrentHashMap.newKeySet();
-
-    /** The partitions that this version of the application adds to a member with data, until they have been ready. */
-    private final Set<String> addedPartitions = ConcurrentHashMap.newKeySet();
-
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-    private volatile boolean hadFormedGroup;
 
     /** Checks all properties before it opens anything. */
     MemberGroups(
@@ -108,7 +97,6 @@ final class MemberGroups extends Groups {
         NodeOptions limits = settings.node();
         // The storage comes first, because its message is the clearer one if the member already runs.
         Storage opened = openStorage(storage.build());
-        storageId = opened.storageId();
         node = open(opened, applied, limits);
         LOG.info(
                 "Consenso runs as the member {} at {}, {}, and has its data in {}",
@@ -141,9 +129,7 @@ final class MemberGroups extends Groups {
 
     private Node open(Storage storage, NettyOptions network, NodeOptions limits) {
         try {
-            List<String> stored = ((RocksStorage) storage).groups();
-            requireNoRenaming(stored);
-            noteAddedPartitions(stored);
+            requireNoRenaming(((RocksStorage) storage).groups());
             return Node.start(NettyTransport.bind(network), self -> storage, limits);
         } catch (BindException e) {
             throw closing(
@@ -240,18 +226,6 @@ final class MemberGroups extends Groups {
         return stored.stream().filter(group -> PartitionSets.ownerOf(group).equals(Optional.of(partitions)));
     }
 
-    /** A member stores a copy only when all members run the partitions. Before that, it stores at most a record. */
-    private void noteAddedPartitions(List<String> stored) {
-        GroupBeans beans = settings.beans();
-        List<String> withCopies = beans.partitionNames().stream()
-                .filter(name -> groupsOf(name, stored).anyMatch(group -> !group.equals(name + ".node")))
-                .toList();
-        if (!withCopies.isEmpty() || !Collections.disjoint(stored, beans.names())) {
-            addedPartitions.addAll(beans.partitionNames());
-            withCopies.forEach(addedPartitions::remove);
-        }
-    }
-
     @Override
     public Partitions startPartitions(String name) {
         try {
@@ -268,16 +242,7 @@ final class MemberGroups extends Groups {
     public Replica start(String group) {
         ReplicatedState machine = settings.beans().machine(group);
         try {
-            Replica replica =
-                    start(group, settings.customized(group, builder(group).stateMachine(machine), options));
-            Standing standing = replica.standing();
-            if (standing.phase() == Standing.Phase.MEMBER) {
-                hadFormedGroup = true;
-            } else if (standing.phase() != Standing.Phase.OUTSIDE && standing.storageId() == storageId) {
-                // A group that a repair has removed has an id of its own. It is not new, but lost.
-                forming.add(group);
-            }
-            return replica;
+            return start(group, settings.customized(group, builder(group).stateMachine(machine), options));
         } catch (IOException | RuntimeException e) {
             throw failure(
                     "group '" + group + "'",
@@ -354,37 +319,9 @@ final class MemberGroups extends Groups {
         return node;
     }
 
-    /**
-     * A group that a new version of the application adds forms only when all members run that version. A rolling restart
-     * waits for each member to be ready, so it would never end if such a group counted.
-     */
     @Override
     public Health probe() {
-        boolean hasFoundedPartitions = sets.healths(any -> false).anyMatch(Health::isReady);
-        if (peers.wanted().isEmpty()) {
-            return HealthReport.probe(
-                    node,
-                    sets,
-                    replica -> (hadFormedGroup || hasFoundedPartitions) && isForming(replica),
-                    this::areAdded);
-        }
-        boolean allAreNew =
-                !hasFoundedPartitions && sets.otherReplicas(node).stream().allMatch(Replica::awaitsFounding);
-        return HealthReport.probe(node, sets, replica -> !allAreNew && replica.awaitsFounding(), this::areAdded);
-    }
-
-    private boolean areAdded(Partitions partitions) {
-        if (addedPartitions.contains(partitions.name()) && partitions.health().isReady()) {
-            addedPartitions.remove(partitions.name());
-        }
-        return addedPartitions.contains(partitions.name());
-    }
-
-    private boolean isForming(Replica replica) {
-        if (replica.health().isReady()) {
-            forming.remove(replica.group());
-        }
-        return forming.contains(replica.group());
+        return HealthReport.probe(node, sets, true);
     }
 
     @Override

@@ -180,7 +180,7 @@ final class MemoryGroups extends Groups {
 
     @Override
     public Health probe() {
-        return HealthReport.probe(node(), sets, replica -> false, partitions -> false);
+        return HealthReport.probe(node(), sets, false);
     }
 
     @Override

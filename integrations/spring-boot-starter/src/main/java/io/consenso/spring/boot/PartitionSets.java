@@ -3,7 +3,6 @@
 package io.consenso.spring.boot;
 
 import io.consenso.ForeignText;
-import io.consenso.Health;
 import io.consenso.ReplicatedState;
 import io.consenso.Role;
 import io.consenso.autopilot.WantedMembers;
@@ -112,13 +111,6 @@ final class PartitionSets {
         return node.groups().values().stream()
                 .filter(replica -> !settings.beans().isOfPartitions(replica.group()))
                 .toList();
-    }
-
-    /** Returns the health of each, with its name in the problem. The exempt ones need not be ready. */
-    Stream<Health> healths(Predicate<Partitions> isExempt) {
-        return all().stream()
-                .map(partitions ->
-                        HealthReport.named(partitions.name(), partitions.health(), isExempt.test(partitions)));
     }
 
     /** Sums the replicas up, because there may be thousands. */

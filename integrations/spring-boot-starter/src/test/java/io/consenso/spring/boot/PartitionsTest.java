@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.PeerId;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.partitions.PartitionCalls;
 import io.consenso.partitions.PartitionClient;
@@ -367,5 +368,29 @@ class PartitionsTest {
         assertThat(Apps.isReady(app)).isFalse();
         assertThat(report(app).status()).isEqualTo("OUT_OF_SERVICE");
         assertThat(report(app).details().get("partitions").toString()).contains("not founded");
+    }
+
+    @Test
+    @Tag("process")
+    @Tag("long")
+    void anEmptiedMemberIsReadyOnlyWithAllItsGroups() {
+        String list = Apps.threeMembers();
+        List<Object> service = List.of(Tally.class, Orders.class, QUICK, ALONE, "consenso.partitions=1");
+        var all = Stream.of("a", "b", "c")
+                .map(id -> apps.start(service, Apps.member(id, list, directory)))
+                .toList();
+        Apps.eventually(() -> assertThat(all).allMatch(Apps::isReady));
+        Apps.add(all.get(0), 5);
+        all.get(2).close();
+
+        var emptied = apps.start(service, Apps.member("c", list, directory.resolve("new")));
+
+        Apps.eventually(() ->
+                assertThat(emptied.getBean(Partitions.class).health().isReady()).isTrue());
+        assertThat(Apps.isReady(emptied)).isFalse();
+        Apps.eventually(
+                () -> assertThat(Apps.replica(all.get(0), "tally").admin().replaceStorage(PeerId.of("c")))
+                        .succeedsWithin(Duration.ofMinutes(1)));
+        Apps.eventually(() -> assertThat(Apps.isReady(emptied)).isTrue());
     }
 }
