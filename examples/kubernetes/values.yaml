@@ -6,7 +6,7 @@ replicas: 3
 
 # Spreads the state over the pods. The program must take the options of kv for this; the ledger does not.
 partitions:
-  # The number of partitions, which never changes. 0 runs one group.
+  # The number of partitions, which never changes. 0 runs one group. Write plain digits: Helm reads 1.000 as 1, and 010 as 8.
   count: 0
   # How many pods hold each partition. With fewer than 3, each restart interrupts some partitions.
   copies: 3

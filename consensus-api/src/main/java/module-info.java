@@ -34,7 +34,8 @@ module io.consenso.api {
     exports io.consenso.forwarding;
     exports io.consenso.internal.advice to
             io.consenso.coordination,
-            io.consenso.partitions;
+            io.consenso.partitions,
+            io.consenso.spring.boot;
     exports io.consenso.internal.calls to
             io.consenso.coordination,
             io.consenso.shedlock;

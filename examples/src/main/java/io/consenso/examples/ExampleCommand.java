@@ -4,14 +4,23 @@ package io.consenso.examples;
 
 import io.consenso.ForeignText;
 import io.consenso.cli.Arguments;
+import io.consenso.internal.advice.MissingUnit;
+import java.io.File;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** The command line of an example. After an error it prints one line. It exits with 2 for wrong options, else with 1. */
 public final class ExampleCommand {
@@ -32,6 +41,44 @@ public final class ExampleCommand {
                     Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
                     return complain(line, cause, cause instanceof IllegalArgumentException ? 2 : 1);
                 });
+    }
+
+    /**
+     * Checks the sizes of a command, and the named flags with times, for a number that probably lacks its unit. A directory
+     * that has run may rely on such a number, so it only gets a warning.
+     *
+     * @param data the directory of a node, or the parent of several
+     * @param inMillis the flags that read a plain number as milliseconds
+     * @throws IllegalArgumentException if there is such a number, and the directory is new
+     */
+    public static void checkUnits(CommandSpec command, Path data, String... inMillis) {
+        for (OptionSpec flag : command.options()) {
+            missingUnit(flag, List.of(inMillis))
+                    .map(doubt -> flag.longestName() + ": " + doubt)
+                    .ifPresent(doubt -> {
+                        if (!hasRun(data.toFile())) {
+                            throw new IllegalArgumentException(doubt);
+                        }
+                        command.commandLine().getErr().println("warning: " + doubt);
+                    });
+        }
+    }
+
+    private static Optional<String> missingUnit(OptionSpec flag, List<String> inMillis) {
+        List<String> given = flag.originalStringValues();
+        // A variable provides the default of its flag.
+        String text = given.isEmpty() ? Objects.toString(flag.defaultValueString(), "") : given.get(given.size() - 1);
+        String setting = flag.longestName().replaceFirst("^--", "");
+        if (Stream.of(flag.converters()).anyMatch(Arguments.Size.class::isInstance)) {
+            return MissingUnit.ofSize(setting, text);
+        }
+        return inMillis.contains(flag.longestName()) ? MissingUnit.ofTime(setting, text) : Optional.empty();
+    }
+
+    private static boolean hasRun(File data) {
+        return Stream.concat(
+                        Stream.of(data), Stream.ofNullable(data.listFiles()).flatMap(Arrays::stream))
+                .anyMatch(directory -> new File(directory, "STORAGE").isFile());
     }
 
     private static int complain(CommandLine line, Throwable problem, int exitCode) {

@@ -8,6 +8,7 @@ import io.consenso.ReadMode;
 import io.consenso.Words;
 import io.consenso.cli.Arguments;
 import io.consenso.examples.AutopilotFlags;
+import io.consenso.examples.ExampleCommand;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
@@ -28,7 +29,9 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Runs one node until the process is stopped. */
 @NullUnmarked // picocli fills the fields
@@ -164,9 +167,13 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--switched", hidden = true, description = "Lets 'up' cut the node off through standard input.")
     private boolean isSwitched;
 
+    @Spec
+    private CommandSpec command;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         KvNode.Settings settings = settings();
+        ExampleCommand.checkUnits(command, data, "--drain-timeout", "--move-from-silent-node-after");
         KvNode node = KvNode.start(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop"));
         LocalProcess.exitWithParent();

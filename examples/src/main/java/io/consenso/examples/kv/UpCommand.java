@@ -3,6 +3,7 @@
 package io.consenso.examples.kv;
 
 import io.consenso.cli.Arguments;
+import io.consenso.examples.ExampleCommand;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.internal.Launcher;
 import java.io.File;
@@ -14,7 +15,9 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Runs a cluster on this machine until Ctrl-C. Each node is a separate process. */
 @NullUnmarked // picocli fills the fields
@@ -51,6 +54,9 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--copies", paramLabel = "N", description = "As for node.")
     private Integer copies;
 
+    @Spec
+    private CommandSpec command;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         // Logback reads it when the first logger is created.
@@ -60,9 +66,10 @@ final class UpCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--copies needs --partitions");
         }
         data = data == null ? Path.of(defaultData(protocol) + (partitions == null ? "" : "-partitions")) : data;
+        ExampleCommand.checkUnits(command, data);
         List<String> options = new ArrayList<>(List.of("--engine=" + protocol.word()));
         if (maxMemory != null) {
-            options.add("--maxmemory=" + maxMemory);
+            options.add("--maxmemory=" + maxMemory + "B");
         }
         LocalNodes local = new LocalNodes(nodes, port, data, options);
         UpCluster cluster = partitions == null

@@ -5,10 +5,12 @@ package io.consenso.examples.etcd;
 import io.consenso.ConsensusException;
 import io.consenso.Health;
 import io.consenso.PeerId;
+import io.consenso.Quantities;
 import io.consenso.Role;
 import io.consenso.Standing;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.examples.ExampleCommand;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Monitoring;
@@ -36,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Level;
 import java.util.stream.Stream;
@@ -74,8 +77,8 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     @Unmatched
     private List<String> unknown;
 
-    @Option(names = "--election-timeout", description = "In milliseconds; 1000 by default.")
-    private long electionMillis = Protocol.ELECTION_TIMEOUT.toMillis();
+    @Option(names = "--election-timeout", description = "In milliseconds, or as in 1s; 1000 by default.")
+    private String electionTimeout = Long.toString(Protocol.ELECTION_TIMEOUT.toMillis());
 
     @Option(
             names = {"--watch-progress-notify-interval", "--experimental-watch-progress-notify-interval"},
@@ -98,12 +101,13 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         variables.ignoredBy(command).forEach(name -> LOG.warn("{} has no effect: its flag is given or unknown", name));
         NodeFlags.require(progressInterval.toMillis() >= 100, "--watch-progress-notify-interval must be 100ms or more");
         // A start that fails for its flags must not leave a directory, or a group that waits for this member.
-        var factory = Protocol.named(engine).engine(Duration.ofMillis(electionMillis));
+        var factory = Protocol.named(engine).engine(Quantities.parseDuration(electionTimeout, TimeUnit.MILLISECONDS));
         NettyOptions network = flags.network();
         SslContext tls = flags.clientTls();
         AutopilotOptions autopilot = flags.autopilot();
         Member member = flags.member();
         Path data = flags.data();
+        ExampleCommand.checkUnits(command, data, "--election-timeout");
         flags.wanted(Set.of());
         requireFreePorts();
         shortenLogOfGrpc();

@@ -5,11 +5,13 @@ package io.consenso.spring.boot;
 import io.consenso.ForeignText;
 import io.consenso.Quantities;
 import io.consenso.Words;
+import io.consenso.internal.advice.MissingUnit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -31,17 +33,6 @@ import org.springframework.util.unit.DataSize;
  */
 final class PropertyValues extends AbstractBindHandler {
     private static final Logger LOG = ForeignText.logger(PropertyValues.class);
-
-    /** A smaller number without a unit makes no sense as milliseconds, so it is meant as seconds or minutes. */
-    private static final long PLAIN_MILLIS_MIN = 100;
-
-    private static final Map<String, Long> OTHER_PLAIN_MILLIS_MIN = Map.of(
-            "consenso.election-timeout", 50L,
-            "consenso.autopilot.interval", 10L,
-            "consenso.session-ttl", 1_000L,
-            "consenso.drain-timeout", 10_000L,
-            "consenso.move-from-silent-node-after", 10_000L,
-            "consenso.replica.snapshot-interval", 1_000L);
 
     private static final Set<String> LISTS_OF_NAMES = Set.of(
             "consenso.retired-groups",
@@ -68,7 +59,7 @@ final class PropertyValues extends AbstractBindHandler {
                 boolean.class, (key, text) -> Words.isOn(text),
                 Boolean.class, (key, text) -> Words.isOn(text),
                 Duration.class, (key, text) -> duration(key, text, allowsShortTimes),
-                DataSize.class, (key, text) -> size(text),
+                DataSize.class, (key, text) -> size(key, text),
                 ConsensoProperties.Engine.class, (key, text) -> engine(text));
     }
 
@@ -142,7 +133,7 @@ final class PropertyValues extends AbstractBindHandler {
         }
     }
 
-    private static Duration duration(String key, String text, boolean allowsShort) {
+    private Duration duration(String key, String text, boolean allowsShort) {
         if (text.matches("\\+?[0-9]{6,15}[dD]")) {
             // Many days stand for "never". Boot accepts more than the 292 years of Quantities.
             return Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)));
@@ -150,19 +141,31 @@ final class PropertyValues extends AbstractBindHandler {
             return Quantities.parseDuration(text);
         }
         long millis = Long.parseLong(text);
-        long min = OTHER_PLAIN_MILLIS_MIN.getOrDefault(key, PLAIN_MILLIS_MIN);
-        if (millis > 0 && millis < min && !allowsShort) {
-            throw new IllegalArgumentException(text + " has no unit, and would mean " + millis + " ms; write " + millis
-                    + "s, or " + millis + "ms if you mean that");
-        } else if (millis > 0 && millis < 10 * min) {
+        Optional<String> doubt = MissingUnit.ofTime(lastWord(key), text);
+        if (doubt.isPresent() && !allowsShort) {
+            if (IgnoredSettings.OF_PARTITIONS.contains(key) && MissingUnit.isTooShort(lastWord(key), text)) {
+                // No released build has run with such a value.
+                throw new IllegalArgumentException(doubt.get());
+            }
+            report(key, doubt.get());
+        } else if (millis > 0) {
             LOG.warn("{} has no unit, and so means {} ms. Write {}ms or {}s", key, millis, millis, millis);
         }
         return Duration.ofMillis(millis);
     }
 
     /** In the properties of Boot, KB to TB are powers of 1,024. */
-    private static DataSize size(String text) {
+    private DataSize size(String key, String text) {
+        MissingUnit.ofSize(lastWord(key), text).ifPresent(doubt -> report(key, doubt));
         return DataSize.ofBytes(Quantities.parseBytes(text.replaceAll("(?i)(?<=[0-9\\s][kmgt])(?=b\\b)", "i")));
+    }
+
+    private void report(String key, String doubt) {
+        doubts.accept(StartFailure.invalid(key, new IllegalArgumentException(doubt)));
+    }
+
+    private static String lastWord(String key) {
+        return key.substring(key.lastIndexOf('.') + 1);
     }
 
     private static ConsensoProperties.Engine engine(String text) {

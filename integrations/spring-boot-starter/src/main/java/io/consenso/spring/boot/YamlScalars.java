@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.boot;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -24,6 +25,8 @@ final class YamlScalars {
     private static final Pattern SCALAR =
             Pattern.compile("(?i)(?:&\\S+\\s+)?([-+.0-9][\\w.:+-]*|true|false|yes|no|on|off)(?![^\\s,\\]}])");
 
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}]+)(:[^}]*)?}");
+
     private YamlScalars() {}
 
     static void check(List<Setting> settings, Consumer<StartFailure> doubts) {
@@ -33,8 +36,21 @@ final class YamlScalars {
             String source = setting.source().getName();
             setting.boundKey()
                     .filter(key -> deciding.computeIfAbsent(key, any -> source).equals(source))
-                    .ifPresent(key -> check(key, setting, doubts));
+                    .ifPresent(key -> check(key, referredTo(setting, settings), doubts));
         }
+    }
+
+    /** Returns the setting that provides the value, if the value is nothing but a placeholder. */
+    private static Setting referredTo(Setting setting, List<Setting> settings) {
+        Matcher placeholder = PLACEHOLDER.matcher(setting.text());
+        if (!placeholder.matches()) {
+            return setting;
+        }
+        String name = Setting.letters(placeholder.group(1));
+        return settings.stream()
+                .filter(other -> Setting.letters(other.written()).equals(name))
+                .findFirst()
+                .orElse(setting);
     }
 
     private static void check(String key, Setting setting, Consumer<StartFailure> doubts) {
@@ -56,6 +72,11 @@ final class YamlScalars {
         } else if (!isText && value instanceof Double number && number != Math.rint(number)) {
             doubts.accept(new StartFailure(
                     setting + " is " + written + ", which is no whole number.", "Write one, or add a unit."));
+        } else if (!isText && value instanceof Double number && written.matches("\\+?[1-9][0-9]{0,2}\\.000")) {
+            doubts.accept(new StartFailure(
+                    setting + " is " + written + ", but YAML reads that as " + number.longValue() + ".",
+                    "Write it without the point. If members have already run with this value, write "
+                            + number.longValue() + "."));
         }
     }
 
@@ -75,7 +96,10 @@ final class YamlScalars {
             return Optional.empty();
         }
         try {
-            return file.getContentAsString(UTF_8)
+            byte[] bytes = file.getContentAsByteArray();
+            // YAML also accepts UTF-16 with a byte order mark, which Windows PowerShell writes.
+            boolean isWide = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE;
+            return new String(bytes, isWide ? UTF_16 : UTF_8)
                     .replaceFirst("^\\x{FEFF}", "")
                     .lines()
                     .skip(place.getLine())

@@ -14,6 +14,7 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,10 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SimpleCommandLinePropertySource;
+import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.unit.DataSize;
 
 /** Tests that a doubtful setting stops only a new group, and keeps its meaning for one that runs. */
@@ -70,6 +73,12 @@ class RunningGroupSettingsTest {
             yaml     | consenso.cluster: 1.10               | YAML reads that as 1.1
             yaml     | consenso.request-timeout: 0500       | YAML reads that as 320
             yaml     | consenso.replica.pending-max: 1.5    | no whole number
+            yaml     | consenso.replica.pending-max: 1.000  | YAML reads that as 1
+            yaml     | {n: 010, consenso.replica.version: '${n}'} | YAML reads that as 8
+            yaml     | consenso.replica.feed-retention: 86400     | write 86400s
+            file     | consenso.replica.feed-retention=2592000    | write 2592000s
+            variable | CONSENSO_SESSION_TTL=3600                  | write 3600s
+            yaml     | consenso.replica.feed-retention-bytes: 512 | write 512MiB
             yaml     | consenso.election-timeout: 2         | write 2s
             yaml     | consenso.shutdown-timeout: -1s       | negative
             file     | consenso.leader.roles="import"       | quotes
@@ -94,6 +103,36 @@ class RunningGroupSettingsTest {
         assertThat(bind(setting, yaml("consenso.client.addresses: " + Apps.address()))
                         .engine())
                 .isEqualTo(ConsensoProperties.Engine.RAFT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aChangedNumberIsFoundInAFileOfWindows(String charset) throws IOException {
+        String text = Character.toString(0xFEFF) + "consenso:\r\n  replica.pending-max: 10.000 # enough\r\n";
+        PropertySource<?> file = new YamlPropertySourceLoader()
+                .load("file", new ByteArrayResource(text.getBytes(Charset.forName(charset))))
+                .get(0);
+
+        assertThatThrownBy(() -> bind(file, alone(empty))).hasMessageContaining("is 10.000");
+        assertThat(bind(file, alone(used)).replica().pendingMax()).isEqualTo(10);
+    }
+
+    @Test
+    void aNewGroupAcceptsNumbersThatMeanWhatTheySay() {
+        var replica = bind(
+                        yaml("consenso.replica: {version: 2.0, feed-retention: 604800000, snapshot-bytes: 512B}"),
+                        alone(empty))
+                .replica();
+
+        assertThat(replica.version()).isEqualTo(2);
+        assertThat(replica.feedRetention()).hasDays(7);
+        assertThat(replica.snapshotBytes().toBytes()).isEqualTo(512);
+    }
+
+    @Test
+    void aTimeOfPartitionsThatHasRunKeepsItsMeaning() {
+        assertThat(bind(yaml("consenso.drain-timeout: 86400"), alone(used)).drainTimeout())
+                .hasMillis(86_400);
     }
 
     @Test
