@@ -5,7 +5,11 @@ package io.consenso.internal.json;
 import io.consenso.internal.json.TypeModel.Field;
 import io.consenso.internal.json.TypeModel.Subtype;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,16 +46,22 @@ public final class TypeCheck<J> {
 
     private final TypeModel<J> model;
     private final Set<J> seen = new HashSet<>();
+    private final Set<Class<?>> plainRecords = new HashSet<>();
 
     private TypeCheck(TypeModel<J> model) {
         this.model = model;
     }
 
-    /** Throws {@link IllegalArgumentException} with the path to the first part that cannot be stored. */
-    public static <J> void check(TypeModel<J> model, J type) {
+    /**
+     * Throws {@link IllegalArgumentException} with the path to the first part that cannot be stored. Returns the records
+     * within the type that cannot tell an omitted field from an empty one.
+     */
+    public static <J> Set<Class<?>> check(TypeModel<J> model, J type) {
         String path = model.raw(type).getSimpleName();
         try {
-            new TypeCheck<>(model).declared(type, path);
+            var check = new TypeCheck<>(model);
+            check.declared(type, path);
+            return Set.copyOf(check.plainRecords);
         } catch (StackOverflowError e) {
             // The library follows type arguments that grow with each level without a limit.
             throw new Refusal(path, "the types are nested too deeply");
@@ -190,9 +200,29 @@ public final class TypeCheck<J> {
             require(read.contains(field.name()), place, "no constructor takes it; use a record or a @JsonCreator");
             field.type().ifPresent(declared -> declared(declared, place));
         }
+        if (raw.isRecord()
+                && !isOfKotlin(raw)
+                && model.creator(type).filter(TypeCheck::isCanonical).isPresent()) {
+            plainRecords.add(raw);
+        }
     }
 
-    private static long countFields(Class<?> type) {
+    /** A {@code JvmRecord} can have default arguments. */
+    private static boolean isOfKotlin(Class<?> type) {
+        return Stream.of(type.getDeclaredAnnotations())
+                .anyMatch(annotation -> annotation.annotationType().getName().endsWith("kotlin.Metadata"));
+    }
+
+    private static boolean isCanonical(Member creator) {
+        return creator instanceof Constructor<?> constructor
+                && Arrays.equals(
+                        constructor.getParameterTypes(),
+                        Stream.of(creator.getDeclaringClass().getRecordComponents())
+                                .map(RecordComponent::getType)
+                                .toArray());
+    }
+
+    static long countFields(Class<?> type) {
         if (SealedTypes.isOfJdk(type)) {
             return 0;
         }

@@ -3,6 +3,7 @@
 package io.consenso.internal.json;
 
 import java.io.IOException;
+import java.lang.reflect.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +48,9 @@ public interface TypeModel<J> {
 
     /** Returns the stored names of the fields that the constructor takes. */
     Set<String> readFields(J type) throws IOException;
+
+    /** Returns the constructor or method that takes the fields, unless a deserializer of the application reads them. */
+    Optional<Member> creator(J type) throws IOException;
 
     boolean canCreate(J type) throws IOException;
 

@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToEmptyObjectSerializer;
 import io.consenso.internal.json.TypeModel;
 import java.io.IOException;
+import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -110,6 +111,14 @@ final class MapperModel implements TypeModel<JavaType> {
             writtenFields(type).forEach(field -> names.add(field.name()));
         }
         return names;
+    }
+
+    @Override
+    public Optional<Member> creator(JavaType type) throws IOException {
+        return deserializers.findNonContextualValueDeserializer(type) instanceof BeanDeserializerBase bean
+                ? Optional.ofNullable(bean.getValueInstantiator().getWithArgsCreator())
+                        .map(creator -> creator.getMember())
+                : Optional.empty();
     }
 
     @Override

@@ -37,6 +37,9 @@ final class StrictMapper {
                 .accessorNaming(new ComponentsOnly())
                 .addModule(new Jdk8Module())
                 .addModule(TextForms.module())
+                .addModule(new SimpleModule("consenso-round-trip")
+                        .setSerializerModifier(new EmptyFieldWriters())
+                        .setDeserializerModifier(new SingletonReaders()))
                 // A state machine may iterate over a decoded set, and hash codes differ between JVMs.
                 .addModule(new SimpleModule("consenso-sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
                 .defaultLocale(Locale.ROOT)

@@ -4,11 +4,13 @@ package io.consenso.jackson3;
 
 import io.consenso.Codec;
 import io.consenso.CodecException;
+import io.consenso.internal.json.EmptyFields;
 import io.consenso.internal.json.JsonCodec;
 import io.consenso.internal.json.TypeCheck;
 import io.consenso.internal.json.TypeDescription;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
@@ -31,6 +33,8 @@ import tools.jackson.databind.json.JsonMapper;
  *   <li>A field is left out if it is null, an empty {@code Optional}, or a primitive with zero or false. So a new field
  *       changes no bytes until it has a value. With {@code @JsonInclude(NON_EMPTY)}, a collection, a map, an array or a
  *       string is also left out if it is empty, and is never decoded as null.
+ *   <li>Such a field is written if a default would otherwise replace it, such as a default argument of Kotlin. An
+ *       {@code object} of Kotlin is decoded as its only instance.
  *   <li>Sets and maps are stored sorted, so they lose the order of insertion. A comparator fails with {@link CodecException}.
  *   <li>A value of a sealed type is stored with the simple name of its class.
  *   <li>To rename a class, keep its stored name with {@code @JsonTypeName}. For a field or an enum constant, use
@@ -73,11 +77,15 @@ public final class Jackson3Codec {
         JsonMapper mapper = builder.build();
         JavaType type = mapper.constructType(declared);
         var model = new MapperModel(mapper);
-        TypeCheck.check(model, type);
+        Set<Class<?>> plainRecords = TypeCheck.check(model, type);
         ObjectWriter writer = mapper.writerFor(mapper.getTypeFactory().constructCollectionType(List.class, type))
                 .with(new SetMarker());
         ObjectReader reader = mapper.readerFor(type);
         return new JsonCodec<T>(
-                type.getRawClass(), TypeDescription.of(model, type), writer::writeValueAsString, reader::readValue);
+                type.getRawClass(),
+                TypeDescription.of(model, type),
+                plainRecords,
+                (value, empty) -> writer.withAttribute(EmptyFields.class, empty).writeValueAsString(value),
+                reader::readValue);
     }
 }

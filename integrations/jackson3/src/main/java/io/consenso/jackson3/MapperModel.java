@@ -4,6 +4,7 @@ package io.consenso.jackson3;
 
 import io.consenso.internal.json.TypeModel;
 import java.io.StringWriter;
+import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -114,6 +115,14 @@ final class MapperModel implements TypeModel<JavaType> {
             writtenFields(type).forEach(field -> names.add(field.name()));
         }
         return names;
+    }
+
+    @Override
+    public Optional<Member> creator(JavaType type) {
+        return deserializers.findNonContextualValueDeserializer(type) instanceof BeanDeserializerBase bean
+                ? Optional.ofNullable(bean.getValueInstantiator().getWithArgsCreator())
+                        .map(creator -> creator.getMember())
+                : Optional.empty();
     }
 
     @Override

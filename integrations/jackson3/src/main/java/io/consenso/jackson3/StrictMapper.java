@@ -36,6 +36,9 @@ final class StrictMapper {
                 .annotationIntrospector(new DefaultAnnotations())
                 .accessorNaming(new ComponentsOnly())
                 .addModule(TextForms.module())
+                .addModule(new SimpleModule("consenso-round-trip")
+                        .setSerializerModifier(new EmptyFieldWriters())
+                        .setDeserializerModifier(new SingletonReaders()))
                 // A state machine may iterate over a decoded set, and hash codes differ between JVMs.
                 .addModule(new SimpleModule("consenso-sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
                 .defaultLocale(Locale.ROOT)

@@ -52,6 +52,9 @@ public enum Format {
 
     /** A timer that fails because its command or a row cannot be decoded waits for the next version. */
     PARKED_TIMERS(5, options -> true),
+    /** The JSON of a state machine keeps an empty field that a default would replace, and the identity of a singleton. */
+    LOSSLESS_JSON(5, options -> true),
+
     /** A migration ends only when every member can use its result. */
     CHECKED_MIGRATIONS(5, options -> true),
     /** A member says in its frames that it cannot serve, if the receiver reports this version. */

@@ -62,7 +62,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
         requireOwner();
-        return indexes.decode(table, key, batch.get(database.familyOf(table.name()), table.encodeKey(key)));
+        return indexes.decode(table, key, batch.get(database.familyOf(table.name()), table.storedKey(key, this)));
     }
 
     @Override
@@ -123,7 +123,7 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
-        byte[] encodedKey = table.encodeKey(key);
+        byte[] encodedKey = keyToWrite(table, key);
         byte[] encodedValue = indexes.encode(table, key, value);
         if (version < table.firstVersion()) {
             warnIfLossy(table, key, encodedKey);
@@ -155,7 +155,12 @@ final class CommandTables implements Tables, Indexes.Rows {
 
     @Override
     public <K> void delete(Table<K, ?> table, K key) {
-        write(table, table.encodeKey(key), null);
+        write(table, keyToWrite(table, key), null);
+    }
+
+    private <K> byte[] keyToWrite(Table<K, ?> table, K key) {
+        requireOwner();
+        return table.storedKey(key, this);
     }
 
     /** Makes all checks first, because the application may catch a rejection and go on. */

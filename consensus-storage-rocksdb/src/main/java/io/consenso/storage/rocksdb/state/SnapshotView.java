@@ -65,7 +65,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
 
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
-        return indexes.decode(table, key, get(database.familyOf(table.name()), table.encodeKey(key)));
+        return indexes.decode(table, key, get(database.familyOf(table.name()), table.storedKey(key, this)));
     }
 
     @Override

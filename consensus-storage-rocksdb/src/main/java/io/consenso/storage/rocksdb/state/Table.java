@@ -5,9 +5,11 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.internal.codec.DecodingFailures;
+import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.rows.DepthSafeCodec;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -208,6 +210,16 @@ public final class Table<K, V> {
 
     byte[] encodeKey(K key) {
         return keys.encode(Objects.requireNonNull(key, "the key is null")).toArray();
+    }
+
+    /** Returns the bytes under which the row of a key is stored. A row from the {@link LegacyEncoding} stays where it is. */
+    byte[] storedKey(K key, Indexes.Rows rows) {
+        byte[] encoded = encodeKey(key);
+        if (fields != null || !LegacyEncoding.hasDiffered()) {
+            return encoded;
+        }
+        byte[] legacy = LegacyEncoding.lookUp(() -> encodeKey(key));
+        return Arrays.equals(legacy, encoded) || rows.get(name, legacy) == null ? encoded : legacy;
     }
 
     byte[] encodeValue(V value) {

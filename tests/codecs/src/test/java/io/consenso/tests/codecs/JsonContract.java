@@ -5,6 +5,10 @@ package io.consenso.tests.codecs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -17,6 +21,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CodecException;
 import io.consenso.TypedRequest;
+import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.testkit.input.AnyInput;
 import io.consenso.tests.codecs.Everything.Circle;
 import io.consenso.tests.codecs.Everything.Color;
@@ -43,6 +48,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** What the codecs of both versions of Jackson promise. Both must give the texts of this class. */
 abstract class JsonContract extends CodecContract {
@@ -295,6 +301,79 @@ abstract class JsonContract extends CodecContract {
 
         assertThat(copy.tags).isEmpty();
         assertThat(copy.getNotes()).isEmpty();
+    }
+
+    record Payments(Set<Payment> all, long fee) {}
+
+    @Test
+    void writesOnlyTheEmptyFieldsThatADefaultWouldReplace() {
+        assertText(sample(Payment.class, Payment.FREE), "{'fee':0}");
+        assertText(sample(Payment.class, new Payment(20, 0, false)), "{'fee':20,'tax':0}");
+        assertText(
+                sample(Payments.class, new Payments(Set.of(Payment.FREE, new Payment(150, 15, false)), 0)),
+                "{'all':[{'fee':0},{'fee':150,'tax':15}]}");
+    }
+
+    @Test
+    void defaultsKeepTheStoredBytesAndTheirMeaning() {
+        assertText(sample(Payment.class, new Payment(5, 0, false)), "{'fee':5}");
+        assertThat(codec(Payment.class).decode(json("{}"))).isEqualTo(new Payment(150, 15, false));
+    }
+
+    record Retry(int attempts, int delay) {
+        Retry {
+            attempts = attempts == 0 ? 3 : attempts;
+        }
+    }
+
+    @Test
+    void aDefaultInACompactConstructorNeedsNoEmptyField() {
+        assertText(sample(Retry.class, new Retry(0, 0)), "{'attempts':3}");
+    }
+
+    record Doubled(int count) {
+        Doubled {
+            count *= 2;
+        }
+    }
+
+    @Test
+    void warnsOnceOfAConstructorThatChangesAStoredValue() {
+        var lines = new ListAppender<ILoggingEvent>();
+        lines.start();
+        var logger = (Logger) LoggerFactory.getLogger(Codec.class);
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            Codec<Doubled> codec = codec(Doubled.class);
+            assertThat(codec.encode(new Doubled(1))).isEqualTo(json("{'count':2}"));
+            assertThat(codec.encode(new Doubled(2))).isEqualTo(json("{'count':4}"));
+            assertThat(everything(false).bytes()).isEqualTo(pinned());
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(null);
+        }
+        assertThat(lines.list).singleElement().asString().contains("Doubled does not come back");
+    }
+
+    static final class Blocked {
+        static final Blocked INSTANCE = new Blocked();
+
+        private Blocked() {}
+    }
+
+    @Test
+    void aSingletonComesBackAsItself() {
+        assertText(sample(Blocked.class, Blocked.INSTANCE), "{}");
+        assertRefused(codec(Blocked.class), json("{'unknown':1}"));
+    }
+
+    @Test
+    void theLegacyEncodingRepeatsTheOutcomesOfOlderBuilds() {
+        LegacyEncoding.runIf(true, () -> {
+            assertThat(codec(Payment.class).encode(Payment.FREE)).isEqualTo(json("{}"));
+            assertThat(codec(Blocked.class).decode(json("{}"))).isNotSameAs(Blocked.INSTANCE);
+        });
     }
 
     record Ranking(SortedSet<String> names, SortedMap<String, Long> scores, Queue<String> waiting) {}

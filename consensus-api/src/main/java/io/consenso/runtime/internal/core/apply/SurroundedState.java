@@ -14,6 +14,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
 import io.consenso.internal.calls.Leases;
+import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.RowOffers;
@@ -43,6 +44,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<MetricSource> metrics;
     private final Optional<Leases> leases;
     private volatile Optional<ReservedRows> reserved = Optional.empty();
+    private volatile boolean hasLegacyEncoding = true;
     private long changes;
 
     private SurroundedState(S state) {
@@ -94,7 +96,16 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     final <T> T change(Surroundings.Call<T, RuntimeException> code) {
         changes++;
-        return call(code);
+        return callAsGroup(code);
+    }
+
+    /** Calls the state with the encoding of the group's version, for a result that must fit those of other members. */
+    final <T> T callAsGroup(Surroundings.Call<T, RuntimeException> code) {
+        return hasLegacyEncoding ? LegacyEncoding.callIf(true, () -> call(code)) : call(code);
+    }
+
+    final void setLegacyEncoding(boolean isLegacy) {
+        hasLegacyEncoding = isLegacy;
     }
 
     final void run(Surroundings.Action<RuntimeException> code) {
@@ -112,7 +123,8 @@ abstract class SurroundedState<S extends ReplicatedState> {
     public void versionRaised(int version) {
         changes++;
         try {
-            surroundings.runKeepingInterrupt(() -> state.versionRaised(version));
+            LegacyEncoding.runIf(
+                    hasLegacyEncoding, () -> surroundings.runKeepingInterrupt(() -> state.versionRaised(version)));
         } catch (Exception e) {
             disk.ifPresent(files -> files.requireNoErrorBehind(e));
             throw e;
@@ -130,11 +142,13 @@ abstract class SurroundedState<S extends ReplicatedState> {
     }
 
     public ReplicatedState.Snapshot snapshot() {
-        ReplicatedState.Snapshot captured = surroundings.call(state::snapshot);
+        // Members compare the digests of their snapshots.
+        boolean isLegacy = hasLegacyEncoding;
+        ReplicatedState.Snapshot captured = LegacyEncoding.callIf(isLegacy, () -> surroundings.call(state::snapshot));
         return new ReplicatedState.Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
-                surroundings.run(() -> captured.writeTo(out));
+                LegacyEncoding.runIf(isLegacy, () -> surroundings.run(() -> captured.writeTo(out)));
             }
 
             @Override
