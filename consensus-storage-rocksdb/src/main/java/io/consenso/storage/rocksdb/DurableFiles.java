@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.Internal;
+import io.consenso.storage.rocksdb.internal.file.BusyFiles;
 import io.consenso.storage.rocksdb.internal.file.Platform;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -15,7 +16,6 @@ import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,7 @@ public final class DurableFiles {
      * Renames the file, replaces an existing one, and makes the new name durable. The content must be synced already.
      */
     public static void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        BusyFiles.move(from, to);
         syncParent(to);
     }
 
@@ -142,7 +142,7 @@ public final class DurableFiles {
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
+                BusyFiles.delete(file);
                 return FileVisitResult.CONTINUE;
             }
 
@@ -152,7 +152,7 @@ public final class DurableFiles {
                 if (failure != null) {
                     throw failure;
                 }
-                Files.delete(directory);
+                BusyFiles.delete(directory);
                 return FileVisitResult.CONTINUE;
             }
         });

@@ -13,6 +13,8 @@ import io.consenso.SnapshotMeta;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.internal.file.OtherPlatform;
+import io.consenso.storage.rocksdb.internal.file.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -128,6 +130,11 @@ final class DamageRepairTest {
                 .isInstanceOfSatisfying(
                         UnusableStorageException.class,
                         e -> assertThat(e.kind()).isEqualTo(UnusableStorageException.Kind.DAMAGED));
+    }
+
+    @Test
+    void aDamagedTableIsAlsoReplacedWithTheCallsForWindows() throws Throwable {
+        OtherPlatform.run(Platform.WINDOWS, () -> aPassFindsADamagedEntry(true));
     }
 
     @Test

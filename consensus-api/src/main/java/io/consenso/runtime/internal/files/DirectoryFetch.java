@@ -281,7 +281,12 @@ public final class DirectoryFetch implements Writing {
                     files.disk().sync(path);
                 }
             } catch (IOException e) {
-                // It is unknown what is on disk, and the log may need the space.
+                // It is unknown what is on disk, and the log may need the space. Windows deletes no open file.
+                try {
+                    close();
+                } catch (IOException another) {
+                    e.addSuppressed(another);
+                }
                 StateFiles.deleteQuietly(path);
                 throw e;
             }

@@ -130,12 +130,14 @@ public final class StateFiles {
 
     /** Gives a file a second name, and atomically replaces a file that has this name. */
     static void link(Path existing, Path name) throws IOException {
+        if (isSameFile(existing, name)) {
+            // The file may be open, and then Windows refuses to replace it.
+            return;
+        }
         Path temporary = name.resolveSibling("link.tmp");
         Files.deleteIfExists(temporary);
         Files.createLink(temporary, existing);
         Files.move(temporary, name, StandardCopyOption.ATOMIC_MOVE);
-        // A rename does nothing if both names are of the same file.
-        Files.deleteIfExists(temporary);
     }
 
     static boolean isSameFile(Path one, Path other) throws IOException {

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 
 /**
  * Unpacks and loads the native library of RocksDB in the first directory that allows both. A temporary directory may be
- * read-only or mounted with {@code noexec}, so the directory of the data is the last choice. Deletes the file at once.
+ * read-only or mounted with {@code noexec}, so the directory of the data is the last choice. Deletes the file at once,
+ * except on Windows, which cannot delete a loaded library.
  */
 public final class NativeUnpacker {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
@@ -46,10 +47,11 @@ public final class NativeUnpacker {
                     loader.load(directory);
                     isLoaded = true;
                 } finally {
-                    DurableFiles.deleteTree(directory);
+                    if (!isLoaded || Platform.current().movesOpenFiles()) {
+                        DurableFiles.deleteTree(directory);
+                    }
                 }
             } catch (IOException | RuntimeException | LinkageError e) {
-                // For example, Windows cannot delete a loaded library.
                 LOG.debug("cannot unpack, load or delete the native library of RocksDB in {}", places.get(i), e);
             }
         }

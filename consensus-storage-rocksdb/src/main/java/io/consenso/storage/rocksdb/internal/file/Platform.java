@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.file;
 
-/** The differences between operating systems in making data durable. RocksDB handles them itself for its files. */
+/** The differences between operating systems in syncing and locking files. RocksDB handles them itself for its files. */
 public enum Platform {
     /** Linux, and any system that is not named here. Each sync and each write with {@code O_DSYNC} flushes the drive. */
     LINUX,
@@ -13,7 +13,10 @@ public enum Platform {
      */
     MAC_OS,
 
-    /** The JDK cannot open a directory as a channel. */
+    /**
+     * The JDK cannot open a directory as a channel. A write with {@code DSYNC} may stay in the cache of the drive. An
+     * open file can prevent that it, or its directory, is renamed or deleted.
+     */
     WINDOWS;
 
     private static volatile Platform current = named(System.getProperty("os.name", ""));
@@ -38,10 +41,20 @@ public enum Platform {
     }
 
     public boolean flushesOnlyByForce() {
-        return this == MAC_OS;
+        return this != LINUX;
     }
 
     public boolean syncsDirectories() {
+        return this != WINDOWS;
+    }
+
+    /** Returns whether a file can always be renamed or deleted while it is open. */
+    public boolean movesOpenFiles() {
+        return this != WINDOWS;
+    }
+
+    /** Returns whether a process loses its lock on a file when it closes any descriptor of that file. */
+    public boolean hasPosixLocks() {
         return this != WINDOWS;
     }
 }

@@ -15,9 +15,11 @@ import io.consenso.storage.rocksdb.Writes;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
@@ -142,5 +144,40 @@ class PlatformTest {
                 snapshot.commit();
             }
         }
+    }
+
+    @Test
+    @Tag("process")
+    void onWindowsEachWriteIsForcedButNotTheTextLogOfRocksDb() throws IOException {
+        List<RecordedEvent> forced = forcedOn(Platform.WINDOWS);
+        assertThat(forced).noneMatch(event -> Path.of(event.getString("path")).endsWith("LOG"));
+        assertThat(forced).filteredOn(event -> isIn(event, "SegmentFile")).hasSizeGreaterThanOrEqualTo(WRITES);
+    }
+
+    @Test
+    @Tag("process")
+    void onWindowsTheFileLockAloneGuardsTheDirectory() throws IOException {
+        Platform.use(Platform.WINDOWS);
+        try (RocksStorage storage = RocksStorage.open(directory, SELF)) {
+            assertThat(storage.groups()).isEmpty();
+            assertThat(directory).isDirectoryNotContaining("glob:**/OWNER-*");
+            assertThatCode(() -> RocksStorage.open(directory, SELF).close()).hasMessageContaining("already open");
+        }
+    }
+
+    @Test
+    void onlyWindowsRepeatsAChangeOfAnOpenFile() throws IOException {
+        AtomicInteger calls = new AtomicInteger();
+        BusyFiles.Change change = () -> {
+            if (calls.incrementAndGet() < 4) {
+                throw new FileSystemException("file", null, "it is being used by another process");
+            }
+        };
+        Platform.use(Platform.LINUX);
+        assertThatCode(() -> BusyFiles.retry(change)).isInstanceOf(FileSystemException.class);
+        assertThat(calls).hasValue(1);
+        Platform.use(Platform.WINDOWS);
+        BusyFiles.retry(change);
+        assertThat(calls).hasValue(4);
     }
 }

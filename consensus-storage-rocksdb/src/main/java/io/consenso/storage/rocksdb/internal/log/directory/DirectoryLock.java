@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.internal.log.directory;
 
 import io.consenso.storage.rocksdb.UnusableStorageException;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
+import io.consenso.storage.rocksdb.internal.file.Platform;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
 import io.consenso.storage.rocksdb.internal.log.file.Resources;
 import java.io.Closeable;
@@ -51,14 +52,19 @@ public final class DirectoryLock implements Closeable {
         }
         boolean acquired = false;
         try {
-            // The file lock is not enough: the kernel releases it when any code of its process closes a descriptor of
-            // the file.
+            // A POSIX lock is not enough: the kernel releases it when any code of its process closes a descriptor of
+            // the file. Windows keeps it, and would need a privilege for the link to a socket with a long path.
+            boolean needsSocket = Platform.current().hasPosixLocks();
             if (isReader) {
                 lock.lockForReading();
-                OwnerSocket.requireNone(lock.directory);
+                if (needsSocket) {
+                    OwnerSocket.requireNone(lock.directory);
+                }
             } else {
                 lock.lockFile(false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                lock.held.add(OwnerSocket.open(lock.directory));
+                if (needsSocket) {
+                    lock.held.add(OwnerSocket.open(lock.directory));
+                }
             }
             acquired = true;
             return lock;

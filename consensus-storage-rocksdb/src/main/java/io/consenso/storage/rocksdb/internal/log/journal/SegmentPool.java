@@ -7,6 +7,7 @@ import io.consenso.spi.StorageFullException;
 import io.consenso.spi.Surroundings;
 import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.UnusableStorageException;
+import io.consenso.storage.rocksdb.internal.file.BusyFiles;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.Logging;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
@@ -201,7 +202,7 @@ public final class SegmentPool implements Closeable {
      */
     void failed(Segment segment, IOException failure) throws IOException {
         if (segment.size() > segmentBytes && isFull(failure)) {
-            Files.delete(segment.path());
+            BusyFiles.delete(segment.path());
             DurableFiles.syncDirectory(directory);
             hasRefused.set(true);
             throw new StorageFullException(segment + ": " + Diagnosis.describe(failure));
@@ -398,7 +399,7 @@ public final class SegmentPool implements Closeable {
                 }
                 segment = free.remove();
             }
-            Files.delete(segment.path());
+            BusyFiles.delete(segment.path());
         }
     }
 
@@ -408,7 +409,7 @@ public final class SegmentPool implements Closeable {
                 free.add(segment);
             }
         } else {
-            Files.delete(segment.path());
+            BusyFiles.delete(segment.path());
         }
     }
 

@@ -68,8 +68,9 @@ final class StartupSync {
         } else if (depth > 0 && Files.isDirectory(path) && !path.endsWith("lost+found")) {
             try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
                 for (Path child : children) {
-                    // Closing any descriptor of a file releases the locks on it.
-                    if (!child.endsWith("LOCK")) {
+                    // Closing any descriptor of a file releases the locks on it. LOG is RocksDB's text for
+                    // people, which Windows does not let a second writer open.
+                    if (!child.endsWith("LOCK") && !child.endsWith("LOG")) {
                         syncTree(child, depth - 1);
                     }
                 }

@@ -63,7 +63,7 @@ public final class DatabaseRebuild {
     static void run(LogDatabase database, List<LogMove> moves, WriteBatch checkpoint)
             throws IOException, RocksDBException {
         Path directory = database.directory();
-        finish(directory);
+        database.finishRebuild();
         try {
             DurableFiles.createDirectories(copy(directory));
             try (LogDatabase target = LogDatabase.open(copy(directory), RocksOptions.defaults(), true)) {
@@ -74,10 +74,10 @@ public final class DatabaseRebuild {
             database.readFrom(copy(directory));
             DurableFiles.rename(directory, old(directory));
         } catch (IOException | RocksDBException e) {
-            finish(directory);
+            database.finishRebuild();
             throw e;
         }
-        finish(directory);
+        database.finishRebuild();
         database.rebuilt();
     }
 

@@ -9,6 +9,7 @@ import io.consenso.storage.rocksdb.UnusableStorageException;
 import io.consenso.storage.rocksdb.internal.file.DamagedRecordException;
 import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
+import io.consenso.storage.rocksdb.internal.file.Platform;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -363,6 +364,30 @@ public final class LogDatabase implements AutoCloseable {
         replace(Mode.READ_ONLY, copy);
     }
 
+    /**
+     * Calls {@link DatabaseRebuild#finish}. If the system cannot rename the copy while it is open, closes it meanwhile,
+     * and reads wait. If it then cannot be opened again, the database stays closed.
+     */
+    synchronized void finishRebuild() throws RocksDBException, IOException {
+        if (Platform.current().movesOpenFiles() || mode != Mode.READ_ONLY) {
+            DatabaseRebuild.finish(directory);
+            return;
+        }
+        lifecycle.writeLock().lock();
+        try (Shared ignored = enter()) {
+            closed = true;
+            db.close();
+            try {
+                DatabaseRebuild.finish(directory);
+            } finally {
+                db = openInstance(Mode.READ_ONLY, DatabaseRebuild.locate(directory));
+                closed = false;
+            }
+        } finally {
+            lifecycle.writeLock().unlock();
+        }
+    }
+
     /** Reports that the copy has the name of this database. */
     void rebuilt() {
         isDamaged = false;
@@ -463,8 +488,8 @@ public final class LogDatabase implements AutoCloseable {
             if (!closed) {
                 closed = true;
                 db.close();
-                closeAll(natives);
             }
+            closeAll(natives);
         } finally {
             lifecycle.writeLock().unlock();
         }
