@@ -393,11 +393,10 @@
                       <exclude>META-INF/io.netty.versions.properties</exclude>
                     </excludes>
                   </filter>
-                  <!-- Only the natives for 64-bit Linux and macOS, on Intel and Arm. -->
+                  <!-- Only the natives for 64-bit Linux and macOS, on Intel and Arm, and for Windows on Intel. -->
                   <filter>
                     <artifact>org.rocksdb:rocksdbjni</artifact>
                     <excludes>
-                      <exclude>*.dll</exclude>
                       <exclude>*ppc64le*</exclude>
                       <exclude>*s390x*</exclude>
                       <exclude>*riscv64*</exclude>
