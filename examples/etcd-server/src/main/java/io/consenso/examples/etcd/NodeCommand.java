@@ -118,9 +118,10 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
             Node node = parts.add(Node.start(transport, RocksStorage.at(data, flags.storage())));
             Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));
             LocalProcess.exitWithParent();
+            EtcdStore store = new EtcdStore();
             Replica.Builder builder = node.replica(GROUP)
                     .engine(factory)
-                    .stateMachine(new EtcdStore())
+                    .stateMachine(store)
                     .options(ReplicaOptions.builder().servesClients(true).build())
                     .listener(this);
             for (Url url : flags.metricsUrls()) {
@@ -134,7 +135,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
             Replica replica = parts.add(Autopilot.start(builder, () -> flags.wanted(members(node)), autopilot))
                     .replica();
             publish(replica, member);
-            EtcdServer server = parts.add(new EtcdServer(replica, data, progressInterval));
+            EtcdServer server = parts.add(new EtcdServer(replica, store, data, progressInterval));
             for (Url url : flags.clientUrls()) {
                 server.listen(transport.newServer(), HostPort.resolved(url.address()), url.isSecure() ? tls : null);
             }

@@ -3,6 +3,7 @@
 package io.consenso.examples.etcd.server;
 
 import io.consenso.examples.etcd.store.EtcdError;
+import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.examples.etcd.store.Requests;
 import io.consenso.examples.etcd.watch.Watches;
 import io.consenso.runtime.Replica;
@@ -42,16 +43,28 @@ public final class EtcdServer implements AutoCloseable {
     private int ticksWithoutLeader;
 
     /**
+     * Creates a server whose watches begin only when it handles their request.
+     *
+     * @deprecated Pass the store, or a watch can miss a write that follows its request.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the caller must pass its own store
+    public EtcdServer(Replica replica, Path data, Duration progressInterval) {
+        this(replica, new EtcdStore(), data, progressInterval);
+    }
+
+    /**
      * Creates a server that does not listen yet.
      *
+     * @param store the state machine of the replica
      * @param data the directory of the node, whose size the status reports
      * @param progressInterval how often a quiet watcher may report its progress
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the tasks end with the timer
-    public EtcdServer(Replica replica, Path data, Duration progressInterval) {
+    public EtcdServer(Replica replica, EtcdStore store, Path data, Duration progressInterval) {
         this.replica = replica;
         cluster = new Cluster(replica, data);
-        watches = new Watches(replica);
+        watches = new Watches(replica, store);
         services = new Services(new Etcd(replica), cluster, watches);
         long progressMillis = progressInterval.toMillis();
         timer.scheduleWithFixedDelay(watches::notifyProgress, progressMillis, progressMillis, TimeUnit.MILLISECONDS);

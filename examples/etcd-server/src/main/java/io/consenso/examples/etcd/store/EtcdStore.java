@@ -28,6 +28,8 @@ import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.rocksdb.ColumnFamilyOptions;
 
 /**
@@ -57,6 +59,9 @@ public class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes>
                     CompactionResponse.getDefaultInstance(),
                     Empty.getDefaultInstance()));
 
+    /** The next command stores the revision that it finds here, and replaces the object. No reply depends on it. */
+    private volatile AtomicLong beforeNextCommand = new AtomicLong(Long.MAX_VALUE);
+
     /** Creates the state machine of one replica. */
     public EtcdStore() {
         super(
@@ -70,6 +75,14 @@ public class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes>
                 Layout.LEASES,
                 Layout.ATTACHED,
                 Layout.MEMBERS);
+    }
+
+    /**
+     * Marks the current revision without a read, which a later write could overtake. The mark returns
+     * {@link Long#MAX_VALUE} until the next command begins; until then, a view tells the revision. Any thread.
+     */
+    public LongSupplier markRevision() {
+        return beforeNextCommand::get;
     }
 
     /** Each put reads its key first. So that read skips a memtable that lacks the key, and looks at few files. */
@@ -87,6 +100,8 @@ public class EtcdStore extends RocksStateMachine<Message, Bytes, Message, Bytes>
         // The server has checked it, unless it comes from a remote client of Consenso.
         Requests.requireValid(request);
         Revision command = new Revision(tables);
+        beforeNextCommand.set(command.head.getRevision());
+        beforeNextCommand = new AtomicLong(Long.MAX_VALUE);
         Message response = answer(request, command, context);
         Head before = command.head;
         Head after = command.commit();

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 
 /** The watchers of one call of {@code Watch}. Its public methods are thread-safe; the rounds do all else. */
 public final class WatchStream {
@@ -26,21 +27,34 @@ public final class WatchStream {
         /** Sends a response, whose header has only the revision. */
         void send(WatchResponse.Builder response);
 
-        /** Tells that a request is handled, so that another one may be received. */
+        /** Tells that another request may be received. Called once for each request. */
         void handled();
 
         /** Ends the stream with an error. */
         void fail(Throwable cause);
     }
 
+    /**
+     * A request that waits for a round.
+     *
+     * @param arrival see {@link Watches#markRevision}
+     * @param delaysNext whether {@link Output#handled} waits for that round
+     */
+    private record Received(WatchRequest request, LongSupplier arrival, boolean delaysNext) {}
+
     private static final int WATCHERS_MAX = 100_000;
+
+    /** So many small requests are received at once. A write could overtake those that stay in the connection. */
+    private static final int BURST_MAX = 1_000;
+
+    private static final int SMALL_BYTES_MAX = 1 << 10;
 
     /** The id in a response to the whole stream, and in a refusal. */
     private static final long NO_WATCHER = -1;
 
     private final Watches watches;
     private final Output output;
-    private final Queue<WatchRequest> requests = new ConcurrentLinkedQueue<>();
+    private final Queue<Received> requests = new ConcurrentLinkedQueue<>();
 
     /** The watchers, in the order in which they get their turn. */
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
@@ -63,9 +77,13 @@ public final class WatchStream {
         this.output = output;
     }
 
-    /** Queues a request of the client. */
+    /** Queues a request of the client. A watch without a start revision gets every write from now on. */
     public void receive(WatchRequest request) {
-        requests.add(request);
+        boolean delaysNext = request.getSerializedSize() > SMALL_BYTES_MAX || requests.size() >= BURST_MAX;
+        requests.add(new Received(request, watches.markRevision(), delaysNext));
+        if (!delaysNext) {
+            output.handled();
+        }
         watches.wake();
     }
 
@@ -90,8 +108,11 @@ public final class WatchStream {
             watchers.values().forEach(Watcher::notifyProgress);
         }
         for (; olderRequests > 0 && output.isReady() && !isInFragments(); olderRequests--) {
-            handle(requests.remove(), round.history);
-            output.handled();
+            Received received = requests.remove();
+            handle(received, round.history);
+            if (received.delaysNext()) {
+                output.handled();
+            }
         }
         boolean isBehind = advance(round);
         answerProgress(round.history);
@@ -127,9 +148,10 @@ public final class WatchStream {
         return watchers.values().iterator().next();
     }
 
-    private void handle(WatchRequest request, History history) {
+    private void handle(Received received, History history) {
+        WatchRequest request = received.request();
         if (request.hasCreateRequest()) {
-            create(request.getCreateRequest(), history.revision());
+            create(request.getCreateRequest(), Math.min(received.arrival().getAsLong(), history.revision()));
         } else if (request.hasProgressRequest()) {
             progressRequests++;
         } else if (request.hasCancelRequest()

@@ -4,6 +4,7 @@ package io.consenso.examples.etcd.watch;
 
 import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
+import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.examples.etcd.store.History;
 import io.consenso.runtime.Replica;
 import io.consenso.storage.rocksdb.state.TableView;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,7 @@ public final class Watches {
     private static final Duration WAIT_MAX = Duration.ofDays(365);
 
     private final Replica replica;
+    private final EtcdStore store;
     private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
 
     /** The calls of {@link #wake} that no round has followed. A round runs or waits while it is not 0. */
@@ -32,8 +35,20 @@ public final class Watches {
     /** The applied index at the end of the last round. The streams need a view that is not older than their requests. */
     private long indexMin;
 
-    /** Serves watches until the replica stops. */
+    /**
+     * Serves watches that begin only when a round handles their request.
+     *
+     * @deprecated Pass the store, or a watch can miss a write that follows its request.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the caller must pass its own store
     public Watches(Replica replica) {
+        this(replica, new EtcdStore());
+    }
+
+    /** Serves watches until the replica stops. The store is its state machine. */
+    public Watches(Replica replica, EtcdStore store) {
+        this.store = store;
         this.replica = replica;
     }
 
@@ -42,6 +57,11 @@ public final class Watches {
         WatchStream stream = new WatchStream(this, output);
         streams.add(stream);
         return stream;
+    }
+
+    /** See {@link EtcdStore#markRevision}. */
+    LongSupplier markRevision() {
+        return store.markRevision();
     }
 
     void remove(WatchStream stream) {

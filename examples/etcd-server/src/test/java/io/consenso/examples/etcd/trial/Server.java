@@ -3,6 +3,7 @@
 package io.consenso.examples.etcd.trial;
 
 import io.consenso.examples.etcd.server.Etcd;
+import io.consenso.examples.etcd.store.EtcdStore;
 import io.consenso.examples.etcd.watch.Watches;
 import io.consenso.runtime.Replica;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -24,13 +25,13 @@ final class Server {
     private final int incarnation;
 
     /** Call it in the process. */
-    Server(SimulatedNode node, Replica replica) {
+    Server(SimulatedNode node, Replica replica, EtcdStore store) {
         this.node = node;
         this.replica = replica;
         incarnation = node.incarnations();
         node.onDeath(death -> List.copyOf(connections).forEach(Connection::close));
         etcd = new Etcd(replica);
-        watches = new Watches(replica);
+        watches = new Watches(replica, store);
     }
 
     boolean isAlive() {

@@ -71,17 +71,18 @@ public final class SimulatedEtcd implements AutoCloseable {
 
     private StateMachine machine(PeerId peer) {
         SimulatedNode node = simulation.node(peer);
-        serveWhenStarted(node, node.incarnations());
-        return oracle.observed(new RepeatableStore());
+        EtcdStore store = new RepeatableStore();
+        serveWhenStarted(node, node.incarnations(), store);
+        return oracle.observed(store);
     }
 
-    private void serveWhenStarted(SimulatedNode node, int incarnation) {
+    private void serveWhenStarted(SimulatedNode node, int incarnation, EtcdStore store) {
         simulation.after(Duration.ofMillis(20), () -> {
             if (node.isUp() && node.incarnations() == incarnation) {
                 cluster.replica(node.peer())
                         .ifPresentOrElse(
-                                replica -> node.run(() -> servers.put(node.peer(), new Server(node, replica))),
-                                () -> serveWhenStarted(node, incarnation));
+                                replica -> node.run(() -> servers.put(node.peer(), new Server(node, replica, store))),
+                                () -> serveWhenStarted(node, incarnation, store));
             }
         });
     }

@@ -264,4 +264,33 @@ class WatchGuaranteesTest extends WatchFixture {
         client.awaitAll();
         assertThat(watch.events()).hasSize(1024);
     }
+
+    @Test
+    void aWatchFromNowOnGetsTheWritesThatFollowItsRequest() {
+        start(1);
+        call(put("a", "1"));
+        WatchClient client = client(leader, ONE_RESPONSE);
+        client.read(0);
+        client.watch(watching("other", 0));
+        idle();
+        Watch watch = client.watch(watching("a", 0));
+        call(put("a", "2"));
+        call(put("a", "3"));
+        client.awaitAll();
+        assertThat(watch.events()).containsExactly("put a@3", "put a@4");
+    }
+
+    @Test
+    void aWatchFromNowOnGetsNoWriteOfASnapshotThatWasFetchedBefore() {
+        start(3);
+        WatchClient client = client(follower, WINDOW);
+        etcd.simulation.network().isolate(follower);
+        call(put("a", "1"));
+        healWithSnapshot();
+        etcd.call(follower, range("a", 0));
+        Watch watch = client.watch(watching("a", 0));
+        call(put("a", "2"));
+        client.awaitAll();
+        assertThat(watch.events()).containsExactly("put a@3");
+    }
 }
