@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotMap {
     private static final int BITS = 5;
 
-    /** A cursor of {@link #scan} is so many low bits of a hash. JavaScript clients cannot hold longer numbers. */
-    public static final int CURSOR_BITS = 10 * BITS;
+    /**
+     * A cursor of {@link #scan} is so many low bits of a hash, in whole levels of the trie. With 14 more bits for the
+     * partition, it must fit the 53 bits of a number in JavaScript.
+     */
+    public static final int CURSOR_BITS = 7 * BITS;
 
     public static final long CURSOR_MASK = (1L << CURSOR_BITS) - 1;
 

@@ -5,6 +5,7 @@ package io.consenso.examples.kv.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.examples.kv.internal.cluster.Slots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -82,5 +83,23 @@ class SnapshotMapTest {
         map.clear();
         assertThat(map.size()).isZero();
         assertThat(contentOf(before)).containsOnly(Map.entry(Bytes.ofUtf8("a"), Bytes.ofUtf8("1")));
+    }
+
+    @Test
+    void aCursorFitsADoubleTogetherWithTheHighestPartition() {
+        SnapshotMap map = new SnapshotMap();
+        for (int i = 0; i < 2_000; i++) {
+            map.put(Bytes.ofLong(i), Bytes.ofLong(i));
+        }
+        long partition = (Slots.COUNT - 1L) << SnapshotMap.CURSOR_BITS;
+        List<Bytes> found = new ArrayList<>();
+        long cursor = 0;
+        do {
+            List<Bytes> page = new ArrayList<>();
+            cursor = map.scan(cursor, 1, page);
+            found.addAll(page);
+            assertThat(partition | cursor).isBetween(0L, (1L << 53) - 1);
+        } while (cursor != 0);
+        assertThat(found).hasSize(map.size()).doesNotHaveDuplicates();
     }
 }
