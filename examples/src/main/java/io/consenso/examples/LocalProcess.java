@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A process on this machine that can be stopped and started again. Its output is appended to a log file. */
@@ -111,6 +114,9 @@ public class LocalProcess {
 
     /** Sends a signal such as {@code -STOP}, as {@code kill} does. */
     public final void signal(String name) throws IOException, InterruptedException {
+        if (File.separatorChar == '\\') {
+            throw new IOException("Windows has no signals, so " + id + " cannot be paused or resumed");
+        }
         String pid = Long.toString(process().pid());
         // Small systems have kill only in the shell.
         int exit = new ProcessBuilder("/bin/sh", "-c", "kill \"$@\"", "sh", name, pid)
@@ -123,6 +129,9 @@ public class LocalProcess {
     }
 
     public final List<String> logLines() throws IOException {
-        return Files.readAllLines(log);
+        // The process may write in the encoding of the system, which must not fail the reading.
+        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+                .lines()
+                .collect(Collectors.toList());
     }
 }

@@ -3,8 +3,10 @@
 package io.consenso.examples.internal;
 
 import io.consenso.examples.LocalProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -32,13 +34,20 @@ public class LaunchedNode extends LocalProcess {
             String program, Class<?> main, String id, List<String> arguments, Path logs, String... launcherArguments) {
         super(
                 id,
-                java(
+                command(
                         main,
                         Stream.concat(arguments.stream(), Stream.of(launcherArguments))
                                 .toList()),
                 logs.resolve(id + ".log"));
         this.program = program;
         this.arguments = List.copyOf(arguments);
+    }
+
+    private static List<String> command(Class<?> main, List<String> arguments) {
+        List<String> command = new ArrayList<>(java(main, arguments));
+        // The scripts set this option, but java -jar does not. It comes first, so that an option of the user wins.
+        command.add(1, "-XX:+ExitOnOutOfMemoryError");
+        return command;
     }
 
     /** Returns the id, the process id and the log file. */
@@ -62,16 +71,26 @@ public class LaunchedNode extends LocalProcess {
             return Optional.empty();
         }
         explained = process();
-        String script = System.getProperty("consenso.command", program);
-        return Optional.of(
-                "%s: %s%n    start it again: %s".formatted(program, ending(), commandLine(script, arguments)));
+        return Optional.of("%s: %s%n    start it again: %s".formatted(program, ending(), restartCommand()));
+    }
+
+    private String restartCommand() {
+        String jar = System.getProperty("java.class.path");
+        // Only after java -jar does the command of the JVM begin with its class path.
+        return System.getProperty("sun.java.command", "").startsWith(jar + " ")
+                ? "java -jar " + commandLine(jar, arguments)
+                : commandLine(System.getProperty("consenso.command", program), arguments);
     }
 
     /** Returns the command as a shell reads it. */
     static String commandLine(String script, List<String> arguments) {
         return Stream.concat(Stream.of(script), arguments.stream())
-                .map(word -> word.matches("[\\w./:,=@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .map(word -> word.matches("[\\w./:,=@+-]+") ? word : quoted(word))
                 .collect(Collectors.joining(" "));
+    }
+
+    private static String quoted(String word) {
+        return File.separatorChar == '\\' ? '"' + word + '"' : "'" + word.replace("'", "'\\''") + "'";
     }
 
     final String ending() {

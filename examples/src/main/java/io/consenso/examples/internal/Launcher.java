@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  */
 public final class Launcher<N extends LaunchedNode> {
     private static final int POLL_MILLIS = 50;
+    private static final int POLL_MILLIS_MAX = 2_000;
 
     /** How much later than a node this JVM may react to Ctrl-C. */
     private static final int SIGNAL_DELAY_MILLIS = 200;
@@ -87,14 +88,16 @@ public final class Launcher<N extends LaunchedNode> {
     }
 
     /**
-     * Returns the first value of the probe. Fails if a node ends before, or at the timeout.
+     * Returns the first value of the probe. Fails if a node ends before, or if no node makes progress for the whole timeout.
      *
      * @param goal what the probe looks for, as a noun
      */
     public <T> T await(String goal, Duration timeout, Supplier<Optional<T>> probe)
             throws IOException, InterruptedException {
+        StartProgress progress = new StartProgress(data, nodes, timeout);
         long start = System.nanoTime();
-        while (System.nanoTime() - start < timeout.toNanos()) {
+        Duration nextCheck = timeout;
+        while (true) {
             for (N node : nodes) {
                 if (!node.isRunning()) {
                     blockIfStopping();
@@ -105,9 +108,19 @@ public final class Launcher<N extends LaunchedNode> {
             if (value.isPresent()) {
                 return value.get();
             }
-            Thread.sleep(POLL_MILLIS);
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            if (waited.compareTo(nextCheck) >= 0) {
+                String missing = "no " + goal + " after " + waited.toSeconds() + " s";
+                if (!progress.endInterval()) {
+                    throw new IOException(missing + ", and the nodes make no progress; see the logs in " + data);
+                }
+                System.err.println(
+                        "Still waiting: " + missing + ", but the nodes are working. Their logs are in " + data + ".");
+                nextCheck = waited.plus(timeout);
+            }
+            // Frequent probes would slow the nodes down, and their answers would look like progress.
+            Thread.sleep(Math.min(POLL_MILLIS + waited.toMillis() / 50, POLL_MILLIS_MAX));
         }
-        throw new IOException("no " + goal + " after " + timeout.toSeconds() + " s; see the logs in " + data);
     }
 
     /** Reports the nodes that end, until this JVM ends. */

@@ -50,13 +50,15 @@ final class LocalNode extends LaunchedNode {
             case CUT -> tell(SwitchedTransport.CONNECTED);
             case NONE -> {}
         }
-        fault = next;
+        // The next fault may fail, as a pause does on Windows.
+        fault = Fault.NONE;
         switch (next) {
             case KILLED -> killOnPurpose();
             case PAUSED -> signal("-STOP");
             case CUT -> tell(SwitchedTransport.CUT);
             case NONE -> {}
         }
+        fault = next;
     }
 
     private void tell(int signal) throws IOException {

@@ -11,12 +11,12 @@ import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
 import io.consenso.spi.Transport;
+import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +132,8 @@ final class LocalPartitions implements UpCluster {
         Files.createDirectories(nodes.path(""));
         Path next = Files.writeString(
                 nodes.path(MEMBERS + ".new"), nodes.peers(wanted.stream().mapToInt(Integer::intValue)) + "\n");
-        Files.move(next, members, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncFile(next);
+        DurableFiles.rename(next, members);
     }
 
     @Override

@@ -98,6 +98,7 @@ final class UpCommand implements Callable<Integer> {
 
     private static boolean isInstalled(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .anyMatch(directory -> new File(directory, program).canExecute());
+                .anyMatch(directory -> new File(directory, program).canExecute()
+                        || new File(directory, program + ".exe").canExecute());
     }
 }

@@ -35,6 +35,9 @@ final class UpCommand implements Callable<Integer> {
     private static final List<String> IDS = List.of("a", "b", "c");
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
+    /** The launcher decides when to give up, so the request must outlast a slow start. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofDays(1);
+
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos.")
     private String engine;
 
@@ -87,7 +90,7 @@ final class UpCommand implements Callable<Integer> {
     private void awaitAnswer(Launcher<?> launcher) throws IOException, InterruptedException, ExecutionException {
         try (var transport = NettyTransport.client(addresses(port));
                 var client = Client.open(
-                        transport, LedgerCommand.GROUP, ClientOptions.defaults().withRequestTimeout(ANSWER_TIMEOUT))) {
+                        transport, LedgerCommand.GROUP, ClientOptions.defaults().withRequestTimeout(REQUEST_TIMEOUT))) {
             var members = client.admin().members();
             launcher.await("answer", ANSWER_TIMEOUT, () -> Optional.of(members).filter(Future::isDone))
                     .get();
