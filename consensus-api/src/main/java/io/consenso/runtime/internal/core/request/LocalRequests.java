@@ -13,6 +13,7 @@ import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +38,14 @@ public final class LocalRequests {
         });
     }
 
+    private final ReplicaContext context;
     private final Proposals proposals;
     private final OwnSession session;
     private final Reads reads;
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
     private final Consumer<Wake> loop;
+    private final AtomicBoolean isBatchWatched = new AtomicBoolean();
     private Runnable whenLeasesDeclared = () -> {};
 
     /** Whether and how the loop lane must run for a new request. */
@@ -110,6 +113,7 @@ public final class LocalRequests {
                 context.host().random().nextLong(), options.sessionTtl().toMillis());
         reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
         remote = new RemoteSessions(context, counts);
+        this.context = context;
         this.loop = loop;
     }
 
@@ -184,6 +188,17 @@ public final class LocalRequests {
     /** The apply lane may have ended the batch of a slow callback before the request was added. */
     private void announce(Wake wake) {
         loop.accept(wake == Wake.NONE && turns() != null && !isBatch() ? Wake.SOON : wake);
+        if (wake == Wake.NONE && !isBatchWatched.get() && isBatchWatched.compareAndSet(false, true)) {
+            context.callbacks().at(context.host().nanoTime() + CHECK_NANOS, this::wakeForOpenBatch);
+        }
+    }
+
+    /** A batch may never end, and a sleeping loop has no timer. After one run, the loop watches the deadlines itself. */
+    private void wakeForOpenBatch() {
+        isBatchWatched.set(false);
+        if (proposals.hasUnsent() || reads.hasArrived()) {
+            wakeLoop();
+        }
     }
 
     /** Lets the loop lane run without a new request. */

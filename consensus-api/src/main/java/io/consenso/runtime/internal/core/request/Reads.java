@@ -185,6 +185,11 @@ public final class Reads {
         return unanswered.isEmpty() ? Long.MAX_VALUE : firstDeadlineNanos;
     }
 
+    /** Returns whether there are queries that the loop lane has not taken. */
+    synchronized boolean hasArrived() {
+        return !arrived.isEmpty();
+    }
+
     /** Takes the new queries. The caller reads the clock afterwards, and passes that time to {@link #ask}. */
     public void take() {
         if (isWatched) {
