@@ -6,6 +6,7 @@ import static io.consenso.runtime.internal.core.loop.LoopTask.NEVER;
 
 import io.consenso.spi.Host;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,9 +25,10 @@ final class LoopTimer {
     private final Runnable wake;
     private long dueAtNanos = NEVER;
 
-    // The next two timers of the lane. Later ones are ignored when they fire.
     private long firstAtNanos = NEVER;
-    private long secondAtNanos = NEVER;
+
+    /** The later timers of the lane, the earliest first. A forgotten one would be set again, and they would pile up. */
+    private final ArrayDeque<Long> overtaken = new ArrayDeque<>(4);
 
     LoopTimer(LongSupplier clock, Host.Lane lane, Runnable wake) {
         this.clock = clock;
@@ -38,19 +40,20 @@ final class LoopTimer {
     void set(long atNanos, long nowNanos) {
         dueAtNanos = atNanos;
         if (atNanos < firstAtNanos) {
-            secondAtNanos = firstAtNanos;
+            overtaken.push(firstAtNanos);
             firstAtNanos = atNanos;
             lane.after(Math.max(0, atNanos - nowNanos), () -> fire(atNanos));
         }
     }
 
     private void fire(long atNanos) {
-        if (atNanos != firstAtNanos && atNanos != secondAtNanos) {
+        if (atNanos < firstAtNanos) {
             return;
         }
-        // A delay begins only when the lane gets it, so the second timer can fire first.
-        firstAtNanos = atNanos == firstAtNanos ? secondAtNanos : NEVER;
-        secondAtNanos = NEVER;
+        // A delay begins only when the lane gets it, so a later timer can fire first.
+        while (firstAtNanos <= atNanos) {
+            firstAtNanos = overtaken.pop();
+        }
         long now = clock.getAsLong();
         if (dueAtNanos <= Math.max(atNanos, now) || dueAtNanos > now + SOON_NANOS) {
             wake.run();

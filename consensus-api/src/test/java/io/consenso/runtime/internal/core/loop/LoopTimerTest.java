@@ -40,6 +40,17 @@ class LoopTimerTest {
     }
 
     @Test
+    void distantTimersDoNotPileUp() {
+        for (int command = 0; command < 100; command++) {
+            timer.set(lane.now + 1_000_000, lane.now);
+            timer.set(lane.now + 100, lane.now);
+            timer.set(lane.now + 50, lane.now);
+            lane.advanceTo(lane.now + 200);
+        }
+        assertThat(lane.timers).hasSize(1);
+    }
+
+    @Test
     void aLoopRunsOnceMoreBeforeALongPause() {
         timer.set(50, 0);
         timer.set(NEVER, 0);
