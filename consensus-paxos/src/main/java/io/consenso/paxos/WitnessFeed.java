@@ -31,13 +31,14 @@ final class WitnessFeed {
     /** The last slot in which this leader has proposed. */
     private long lastProposed;
 
-    /** The last slot in which this leader has proposed something else than a no-op. */
+    /** The last slot that may hold something else than a no-op. An earlier leader may not have reported its last ones. */
     private long lastValue;
 
     WitnessFeed(PaxosState state, Peers peers, OpenProposals open) {
         this.state = state;
         this.peers = peers;
         this.open = open;
+        lastValue = state.chosen();
         old = new OldEntries(state.heartbeatNanos(), state.now());
         pace = new WitnessPace(old, state.electionTimeoutNanos(), state.now());
     }
