@@ -38,6 +38,7 @@ module io.consenso.api {
             io.consenso.spring.boot;
     exports io.consenso.internal.calls to
             io.consenso.coordination,
+            io.consenso.partitions,
             io.consenso.shedlock;
     exports io.consenso.internal.codec to
             io.consenso.jackson2,

@@ -14,6 +14,7 @@ import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.BackupWriter;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ChangeRequest;
@@ -81,7 +82,7 @@ public final class Admin implements GroupAdmin {
 
     private <T> CompletableFuture<T> report(Calls.Target target, Duration within, Function<MemberReport, T> decode) {
         return client.call(
-                ClientRequest.newBuilder().setStatus(true),
+                ClientFrame.newRequest().setStatus(true),
                 target,
                 within,
                 answer -> decode.apply(answer.reply().getStatus()));
@@ -90,7 +91,7 @@ public final class Admin implements GroupAdmin {
     /** Returns the ids of the group and of its history, according to the leader. Empty if it has an older build. */
     public CompletableFuture<Optional<GroupIdentity>> identity() {
         return client.call(
-                ClientRequest.newBuilder().setStatus(true),
+                ClientFrame.newRequest().setStatus(true),
                 FallbackTarget.TO_LEADER,
                 timeout,
                 answer -> Optional.of(answer.reply())
@@ -117,7 +118,7 @@ public final class Admin implements GroupAdmin {
     }
 
     private CompletableFuture<Membership> change(Membership requested, boolean isForced) {
-        return change(ClientRequest.newBuilder()
+        return change(ClientFrame.newRequest()
                 .setChange(ChangeRequest.newBuilder()
                         .setMembership(MembershipCodec.toByteString(requested))
                         .setForced(isForced)));
@@ -130,26 +131,26 @@ public final class Admin implements GroupAdmin {
 
     @Override
     public CompletableFuture<Membership> replaceStorage(PeerId member) {
-        return change(ClientRequest.newBuilder().setReplaceStorage(member.value()));
+        return change(ClientFrame.newRequest().setReplaceStorage(member.value()));
     }
 
     @Override
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
         return client.call(
-                ClientRequest.newBuilder().setTransferTo(to.value()), FallbackTarget.TO_LEADER, timeout, answer -> to);
+                ClientFrame.newRequest().setTransferTo(to.value()), FallbackTarget.TO_LEADER, timeout, answer -> to);
     }
 
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
         CompletableFuture<String> removed = client.call(
-                ClientRequest.newBuilder().setRemoveConsumer(name), FallbackTarget.TO_LEADER, timeout, answer -> name);
+                ClientFrame.newRequest().setRemoveConsumer(name), FallbackTarget.TO_LEADER, timeout, answer -> name);
         return MappedFuture.of(removed, ignored -> null);
     }
 
     @Override
     public CompletableFuture<Version> raiseVersion() {
         return client.call(
-                ClientRequest.newBuilder().setRaiseVersion(true),
+                ClientFrame.newRequest().setRaiseVersion(true),
                 FallbackTarget.TO_LEADER,
                 timeout,
                 answer -> EntryCodec.fromProto(answer.reply().getVersion()));
@@ -169,7 +170,7 @@ public final class Admin implements GroupAdmin {
      */
     public CompletableFuture<Long> check() {
         return client.call(
-                ClientRequest.newBuilder().setCheck(true),
+                ClientFrame.newRequest().setCheck(true),
                 FallbackTarget.TO_LEADER,
                 timeout,
                 answer -> answer.reply().getCheck().getIndex());
@@ -177,7 +178,7 @@ public final class Admin implements GroupAdmin {
 
     /** Returns how far a member is with the check at this entry. Ask again until it has a digest or a problem. */
     public CompletableFuture<StateDigest> checked(PeerId member, long index) {
-        return client.call(ClientRequest.newBuilder().setChecked(index), FallbackTarget.to(member), timeout, answer -> {
+        return client.call(ClientFrame.newRequest().setChecked(index), FallbackTarget.to(member), timeout, answer -> {
             CheckReply reply = answer.reply().getCheck();
             return new StateDigest(
                     reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
@@ -188,7 +189,7 @@ public final class Admin implements GroupAdmin {
     /** Takes a snapshot on a member. Returns the index of the last entry in it. */
     public CompletableFuture<Long> checkpoint(PeerId member) {
         return client.call(
-                ClientRequest.newBuilder().setCheckpoint(false),
+                ClientFrame.newRequest().setCheckpoint(false),
                 FallbackTarget.to(member),
                 timeout,
                 answer -> answer.reply().getChunk().getIndex());
@@ -203,7 +204,7 @@ public final class Admin implements GroupAdmin {
     public CompletableFuture<Backup> backup(OutputStream out) {
         CompletableFuture<Backup> done = new CompletableFuture<>();
         CompletableFuture<Calls.Answer> taken =
-                client.call(ClientRequest.newBuilder().setCheckpoint(true), LEADER_OR_READY, timeout, answer -> answer);
+                client.call(ClientFrame.newRequest().setCheckpoint(true), LEADER_OR_READY, timeout, answer -> answer);
         continueWith(taken, done, answer -> new Download(answer, out, done).next());
         // As with members(), handlers of the result get a failure inside a CompletionException.
         CompletableFuture<Backup> result = done.copy();
@@ -254,7 +255,7 @@ public final class Admin implements GroupAdmin {
         void next() {
             long start = client.nanoTime();
             CompletableFuture<Calls.Answer> chunk = client.call(
-                    ClientRequest.newBuilder().setReadSnapshot(request),
+                    ClientFrame.newRequest().setReadSnapshot(request),
                     routes -> routes.member(source),
                     timeout,
                     answer -> answer);

@@ -7,9 +7,10 @@ import io.consenso.EventsLostException;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.feed.Subscriptions;
-import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.proto.FeedReply;
 import io.consenso.runtime.proto.FeedRequest;
+import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -40,12 +41,13 @@ record FeedCalls(Client client, Duration timeout) implements Subscriptions.Sourc
     }
 
     CompletableFuture<EventPosition> end() {
+        Surroundings.requireStack();
         return call(
                 FeedRequest.newBuilder(),
                 answer -> Place.decode(answer.reply().getFeed().getNext()));
     }
 
     private <T> CompletableFuture<T> call(FeedRequest.Builder request, Function<Calls.Answer, T> decode) {
-        return client.call(ClientRequest.newBuilder().setFeed(request), Routes::any, timeout, decode);
+        return client.call(ClientFrame.newRequest().setFeed(request), Routes::any, timeout, decode);
     }
 }

@@ -11,11 +11,13 @@ import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.replica.RunningReplica;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.spi.Surroundings;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -35,7 +37,7 @@ public final class ReplicaAdmin implements GroupAdmin {
     @Override
     public CompletableFuture<Membership> members() {
         return call(
-                ClientRequest.newBuilder().setStatus(true),
+                ClientFrame.newRequest().setStatus(true),
                 reply -> MembershipCodec.decode(reply.getStatus().getMembership()));
     }
 
@@ -51,30 +53,30 @@ public final class ReplicaAdmin implements GroupAdmin {
 
     @Override
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
-        return call(ClientRequest.newBuilder().setReplaceStorage(peer.value()), ReplicaAdmin::membersIn);
+        return call(ClientFrame.newRequest().setReplaceStorage(peer.value()), ReplicaAdmin::membersIn);
     }
 
     @Override
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
-        return call(ClientRequest.newBuilder().setTransferTo(to.value()), reply -> to);
+        return call(ClientFrame.newRequest().setTransferTo(to.value()), reply -> to);
     }
 
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
-        return call(ClientRequest.newBuilder().setRemoveConsumer(name), reply -> null);
+        return call(ClientFrame.newRequest().setRemoveConsumer(name), reply -> null);
     }
 
     @Override
     public CompletableFuture<Version> raiseVersion() {
-        return call(
-                ClientRequest.newBuilder().setRaiseVersion(true), reply -> EntryCodec.fromProto(reply.getVersion()));
+        return call(ClientFrame.newRequest().setRaiseVersion(true), reply -> EntryCodec.fromProto(reply.getVersion()));
     }
 
     private CompletableFuture<Membership> change(Membership requested, boolean isForced) {
+        Surroundings.requireStack();
         ChangeRequest.Builder change = ChangeRequest.newBuilder()
                 .setMembership(MembershipCodec.toByteString(requested))
                 .setForced(isForced);
-        return call(ClientRequest.newBuilder().setChange(change), ReplicaAdmin::membersIn);
+        return call(ClientFrame.newRequest().setChange(change), ReplicaAdmin::membersIn);
     }
 
     private static Membership membersIn(ClientReply.Builder reply) {

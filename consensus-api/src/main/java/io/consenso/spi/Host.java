@@ -41,7 +41,7 @@ public interface Host {
      * lock while you call it.
      *
      * <p>With {@code system()}, that thread also runs up to 16 tasks that others submit meanwhile. A virtual thread, or
-     * one with a low priority, runs no task of a lane.
+     * one with a low priority or little free stack, runs no task of a lane.
      */
     default Lane lightLane(String name) {
         return lane(name);

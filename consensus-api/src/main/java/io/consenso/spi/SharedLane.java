@@ -78,6 +78,7 @@ final class SharedLane implements Host.Lane {
 
     @Override
     public void execute(Runnable task) {
+        StackProbe.SUBMISSION.require();
         if (host.isCallerVirtual()) {
             relay(task);
         } else if (add(task)) {
@@ -85,9 +86,9 @@ final class SharedLane implements Host.Lane {
         }
     }
 
-    /** Finds a thread for the lane. One with a low priority could be kept waiting in the middle of a task. */
+    /** Finds a thread for the lane. One with a low priority or little stack could stop in the middle of a task. */
     private void begin() {
-        if (isLight && Thread.currentThread().getPriority() >= Thread.NORM_PRIORITY) {
+        if (isLight && Thread.currentThread().getPriority() >= Thread.NORM_PRIORITY && StackProbe.TASKS.fits()) {
             runOnCaller();
         } else if (isLight || !borrow()) {
             continueInPool();
@@ -108,6 +109,7 @@ final class SharedLane implements Host.Lane {
 
     @Override
     public void defer(Runnable task) {
+        StackProbe.SUBMISSION.require();
         if (host.isCallerVirtual()) {
             relay(task);
         } else if (add(task)) {
@@ -189,6 +191,7 @@ final class SharedLane implements Host.Lane {
 
     @Override
     public void after(long delayNanos, Runnable task) {
+        StackProbe.SUBMISSION.require();
         if (host.isCallerVirtual()) {
             host.relay(() -> schedule(delayNanos, task));
         } else {

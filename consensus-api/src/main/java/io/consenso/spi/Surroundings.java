@@ -24,6 +24,9 @@ public final class Surroundings {
     /** From this version of Java on, threads have no access control context. */
     private static final int WITHOUT_ACCESS_CONTROL_VERSION = 24;
 
+    /** Set while the thread is in {@link #callOnPlatformThread}. */
+    private static final ThreadLocal<@Nullable Boolean> IN_CALL = new ThreadLocal<>();
+
     private final @Nullable ClassLoader loader;
 
     /** Application code with a result. */
@@ -211,10 +214,32 @@ public final class Surroundings {
     /**
      * Runs the code on the calling thread, unless that is {@linkplain Host#isCallerVirtual virtual}. Then a new platform
      * thread runs it, with the context class loader and the interrupts of the caller, who waits. For rare calls that take
-     * locks which lanes need.
+     * locks which lanes need. Begins with {@link #requireStack}.
      */
     public static <T, E extends Exception> T callOnPlatformThread(Host host, Call<T, E> code) throws E {
-        return host.isCallerVirtual() ? new PlatformCall<>(code).call() : code.call();
+        requireStack();
+        Boolean outer = IN_CALL.get();
+        IN_CALL.set(true);
+        try {
+            return host.isCallerVirtual() ? new PlatformCall<>(code).call() : code.call();
+        } finally {
+            IN_CALL.set(outer);
+        }
+    }
+
+    /**
+     * Throws {@link StackOverflowError} unless the thread has enough stack for a call of the library. Each call of the
+     * application begins with this, so that an overflow leaves nothing half done.
+     */
+    public static void requireStack() {
+        try {
+            StackProbe.CALL.require();
+        } catch (StackOverflowError e) {
+            // A call that consists of others, such as closing a node, uses the room that it has found at its start.
+            if (IN_CALL.get() == null) {
+                throw e;
+            }
+        }
     }
 
     /** Does the same as {@link #callOnPlatformThread} for code without a result. */

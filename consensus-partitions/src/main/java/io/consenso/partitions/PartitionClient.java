@@ -117,12 +117,12 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
     /** Does what {@link Client#close} does, for all partitions and within about six seconds. Does not close the transport. */
     @Override
     public void close() {
-        if (isClosed.compareAndSet(false, true)) {
-            Surroundings.runOnPlatformThread(host, () -> {
+        Surroundings.runOnPlatformThread(host, () -> {
+            if (isClosed.compareAndSet(false, true)) {
                 router.close();
                 channel.close();
                 channel.lane().close();
-            });
-        }
+            }
+        });
     }
 }

@@ -198,6 +198,7 @@ final class CoordinationClient implements MachineObserver {
 
     /** Returns a failed future if so many callbacks block that the one of a new request would find no lane. */
     private <T> Optional<CompletableFuture<T>> refusal() {
+        Surroundings.requireStack();
         return callbacks.problem().map(why -> CompletableFuture.failedFuture(new ConsensusException.Overloaded(why)));
     }
 
@@ -409,6 +410,7 @@ final class CoordinationClient implements MachineObserver {
      * group has removed them, or when the lease has expired. Any thread may call this.
      */
     CompletableFuture<Void> close() {
+        Surroundings.requireStack();
         execute(() -> {
             if (!isClosed) {
                 isClosed = true;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.spi.Surroundings;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -43,6 +44,7 @@ public final class Grant extends Hold {
     @Override
     public boolean isHeld() {
         if (!isOver && !client.lease().isValid()) {
+            Surroundings.requireStack();
             isOver = true;
             client.acquires().leaseExpired();
         }
@@ -55,6 +57,7 @@ public final class Grant extends Hold {
      */
     @Override
     public CompletableFuture<Void> lost() {
+        Surroundings.requireStack();
         return client.callbacks().handOverLoss(lost);
     }
 
@@ -64,6 +67,7 @@ public final class Grant extends Hold {
      */
     @Override
     public CompletableFuture<Void> release() {
+        Surroundings.requireStack();
         return client.callbacks().handOver(releaseOnLane());
     }
 

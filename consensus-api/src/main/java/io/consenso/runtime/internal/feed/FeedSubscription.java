@@ -79,6 +79,7 @@ final class FeedSubscription implements Flow.Subscription {
 
     @Override
     public void request(long count) {
+        Surroundings.requireStack();
         if (count <= 0) {
             fail(new IllegalArgumentException("a subscriber must request a positive number (rule 3.9), not " + count));
         } else {
@@ -89,6 +90,7 @@ final class FeedSubscription implements Flow.Subscription {
 
     @Override
     public void cancel() {
+        Surroundings.requireStack();
         isCancelled = true;
         signal();
     }

@@ -8,6 +8,7 @@ import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -73,6 +74,7 @@ public final class Subscriptions {
     }
 
     private void subscribe(EventPosition from, Flow.Subscriber<? super FeedEvent<Bytes>> subscriber) {
+        Surroundings.requireStack();
         ConsensusException refusal;
         synchronized (this) {
             if (closed == null && open.size() < COUNT_MAX) {

@@ -24,6 +24,7 @@ import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.VirtualCallers;
 import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,7 @@ final class ReplicaReads {
             Read.@Nullable Remote remote,
             @Nullable Function<StateView, Bytes> function,
             @Nullable Runnable atBarrier) {
+        Surroundings.requireStack();
         CompletableFuture<Bytes> future = requests.newFuture();
         try {
             kind.requireServes(context.self(), leader);

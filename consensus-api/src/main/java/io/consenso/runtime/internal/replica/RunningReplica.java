@@ -98,6 +98,7 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public CompletableFuture<Bytes> propose(Bytes command) {
+        Surroundings.requireStack();
         CompletableFuture<Bytes> future = requests.newFuture();
         try {
             setup.kind().requireServes(context.self(), leader);
@@ -232,6 +233,7 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public void batch(Runnable action) {
+        Surroundings.requireStack();
         parts.virtualCallers.batch(action);
     }
 
@@ -276,6 +278,7 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public Status status() {
+        Surroundings.requireStack();
         Progress progress = loop.end().progress();
         return new Status(
                 setup.engine().name(),
@@ -369,6 +372,7 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public Health health() {
+        Surroundings.requireStack();
         return withCallbacks(health.health());
     }
 

@@ -10,6 +10,7 @@ import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.ClientRequestOrBuilder;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.Surroundings;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,12 @@ public record ClientFrame(ClientRequest request, Bytes query) {
     // Unknown fields would take many times their length.
     private static final Parser<ClientRequest> REQUESTS = DiscardUnknownFieldsParser.wrap(ClientRequest.parser());
     private static final Parser<ClientQuery> QUERIES = DiscardUnknownFieldsParser.wrap(ClientQuery.parser());
+
+    /** Begins a request of the application. A stack overflow in a static initializer would break that message for good. */
+    public static ClientRequest.Builder newRequest() {
+        Surroundings.requireStack();
+        return ClientRequest.newBuilder();
+    }
 
     /** Returns whether the frame contains commands. Copies nothing. */
     public static boolean hasCommands(Bytes frame) throws MalformedFrameException {

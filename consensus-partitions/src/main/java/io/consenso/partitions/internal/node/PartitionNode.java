@@ -177,12 +177,12 @@ public final class PartitionNode {
     }
 
     public void close() {
-        if (isClosing.compareAndSet(false, true)) {
-            Surroundings.runOnPlatformThread(host, () -> {
+        Surroundings.runOnPlatformThread(host, () -> {
+            if (isClosing.compareAndSet(false, true)) {
                 drain();
                 end();
-            });
-        }
+            }
+        });
     }
 
     private void drain() {

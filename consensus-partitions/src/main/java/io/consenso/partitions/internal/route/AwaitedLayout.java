@@ -14,12 +14,14 @@ import io.consenso.partitions.proto.Located;
 import io.consenso.partitions.proto.Lookup;
 import io.consenso.partitions.proto.Packet;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,7 +34,7 @@ final class AwaitedLayout {
     private final Locator locator;
     private final Host host;
     private final ClientOptions options;
-    private final Host.Lane callbacks;
+    private final Executor callbacks;
     private final Queue<Call<?>> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger calls = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -84,7 +86,7 @@ final class AwaitedLayout {
     }
 
     /** @param count 0 if it is unknown */
-    AwaitedLayout(int count, Channel channel, Locator locator, Host host, ClientOptions options, Host.Lane callbacks) {
+    AwaitedLayout(int count, Channel channel, Locator locator, Host host, ClientOptions options, Executor callbacks) {
         this.count = count;
         this.channel = channel;
         this.locator = locator;
@@ -104,6 +106,7 @@ final class AwaitedLayout {
         if (known != 0 && waiting.isEmpty()) {
             return submit(submit, known);
         }
+        Surroundings.requireStack();
         Call<T> call = new Call<>(size, TimeUnit.NANOSECONDS.convert(timeout), submit);
         long bytesBefore = bytes.getAndAdd(size);
         if (calls.incrementAndGet() > options.pendingMax() || bytesBefore > options.pendingBytesMax()) {

@@ -12,11 +12,13 @@ import io.consenso.partitions.proto.Picture;
 import io.consenso.partitions.proto.PlacementQuery;
 import io.consenso.partitions.proto.PlacementReply;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,13 +29,13 @@ final class PlacementQueries {
     private final Channel channel;
     private final Locator locator;
     private final Host host;
-    private final Host.Lane callbacks;
+    private final Executor callbacks;
     private final long timeoutNanos;
     private final AtomicLong lastId;
     private final Map<Long, CompletableFuture<Picture>> open = new ConcurrentSkipListMap<>();
     private volatile boolean isClosed;
 
-    PlacementQueries(Channel channel, Locator locator, Host host, Duration timeout, Host.Lane callbacks) {
+    PlacementQueries(Channel channel, Locator locator, Host host, Duration timeout, Executor callbacks) {
         this.channel = channel;
         this.locator = locator;
         this.host = host;
@@ -43,6 +45,7 @@ final class PlacementQueries {
     }
 
     CompletableFuture<Picture> begin() {
+        Surroundings.requireStack();
         if (open.size() >= OPEN_MAX) {
             return CompletableFuture.failedFuture(
                     new ConsensusException.Overloaded(OPEN_MAX + " requests for the placement are unanswered"));

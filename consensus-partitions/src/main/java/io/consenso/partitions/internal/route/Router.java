@@ -13,6 +13,9 @@ import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.internal.calls.BlockedCallbacks;
+import io.consenso.internal.calls.Callback;
+import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Layouts;
@@ -49,7 +52,7 @@ public final class Router implements Channel.Handler {
     private final ClientOptions options;
     private final OwnReplicas own;
     private final Surroundings surroundings = Surroundings.capture();
-    private final Host.Lane callbacks;
+    private final CallbackExecutor callbacks;
     private final Host.Lane replies;
     private final Locator locator;
     private final AwaitedLayout layout;
@@ -70,11 +73,18 @@ public final class Router implements Channel.Handler {
         this.own = own;
         // Otherwise each node would need a restart after the restore of one partition.
         followsNewHistories = channel.isNode();
-        callbacks = surroundings.around(host.lane(channel.names().set() + "-callbacks"));
-        replies = host.lightLane(channel.names().set() + "-replies");
+        String name = channel.names().set();
+        replies = host.lightLane(name + "-replies");
+        var blocked = new BlockedCallbacks(name, ForeignText.logger(Router.class), replies);
+        callbacks = new CallbackExecutor(name, host, CallbackExecutor.Policy.ORDER_UNTIL_DEADLINE, blocked);
         locator = new Locator(channel, host);
-        layout = new AwaitedLayout(count, channel, locator, host, options, callbacks);
-        placements = new PlacementQueries(channel, locator, host, options.requestTimeout(), callbacks);
+        layout = new AwaitedLayout(count, channel, locator, host, options, this::complete);
+        placements = new PlacementQueries(channel, locator, host, options.requestTimeout(), this::complete);
+    }
+
+    /** Completes a future of the application. A callback that blocks does not keep the others beyond their deadlines. */
+    private void complete(Runnable completion) {
+        callbacks.execute(List.of(Callback.of(null, Callback.Priority.NONE, completion)));
     }
 
     public static ConsensusException closed() {
@@ -210,7 +220,8 @@ public final class Router implements Channel.Handler {
                 .toArray(CompletableFuture<?>[]::new);
         host.awaitUninterruptibly(CompletableFuture.allOf(closing), CLOSE_NANOS_MAX);
         replies.close();
-        callbacks.close(Locator.RETRY_NANOS);
+        long untilNanos = host.nanoTime() + Locator.RETRY_NANOS;
+        callbacks.close(lane -> lane.close(Math.max(0, untilNanos - host.nanoTime())));
     }
 
     private CompletableFuture<Boolean> closeOnNewLane(Queue<Client> open) {

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.client.ClientOptions;
+import io.consenso.partitions.PartitionClient;
 import io.consenso.runtime.Replica;
+import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests in a sleeping group end at their deadlines, whatever the application holds up. */
+/** Requests end at their deadlines, also in a sleeping group, whatever the application holds up. */
 class DeadlineTest extends ReplicaTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -62,6 +65,18 @@ class DeadlineTest extends ReplicaTest {
                         replica.admin().members(),
                         replica.admin().raiseVersion(),
                         replica.admin().removeConsumer("mail"))));
+        assertAllEndWithin(11_000);
+    }
+
+    @Test
+    void aCallbackOfARouterBlocks() {
+        SimulatedNode process = node(start(1));
+        process.run(() -> {
+            var client = PartitionClient.open(process.transport(), "absent", ClientOptions.defaults(), process.host());
+            var unused = client.partition(0).propose(Bytes.EMPTY).whenComplete((reply, failure) -> process.takes(HOUR));
+            requests.add(client.partition(0).propose(Bytes.EMPTY));
+            requests.add(client.placement());
+        });
         assertAllEndWithin(11_000);
     }
 

@@ -1,0 +1,118 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spi;
+
+import io.consenso.EventPosition;
+import io.consenso.ForeignText;
+import io.consenso.GroupPosition;
+import io.consenso.ReadMode;
+import io.consenso.Version;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.List;
+
+/**
+ * Tests whether the calling thread has some free stack. An overflow can strike at any call, so no code can keep its
+ * invariants through one. The library therefore provokes the overflow before it changes anything.
+ *
+ * <p>Java has no method that returns the free stack, and a recursion would take microseconds. So a probe calls a method
+ * that declares thousands of local variables. HotSpot checks the room for them also in compiled code, which may have to
+ * return to the interpreter. That costs one store for each page. The method is generated, because its source would have
+ * to name each variable.
+ *
+ * <p>Each probe leaves room to reach and pass the next smaller one, so that a call cannot fail halfway.
+ */
+final class StackProbe {
+    /** For running the tasks of a lane, which may make calls. */
+    static final StackProbe TASKS = new StackProbe(64 << 10);
+
+    /** For a call of the application, which may load classes and submit tasks. */
+    static final StackProbe CALL = new StackProbe(32 << 10);
+
+    /** For submitting a task, which may start a thread. */
+    static final StackProbe SUBMISSION = new StackProbe(12 << 10);
+
+    private static final int UTF8 = 1;
+    private static final int CLASS = 7;
+    private static final int ACC_STATIC = 8;
+    private static final int JAVA_17 = 61;
+
+    static {
+        // Callers use these classes before a probe, and an overflow in a static initializer breaks a class for good.
+        var unused = List.of(ReadMode.LINEARIZABLE, Version.FIRST, EventPosition.FIRST, GroupPosition.ZERO);
+    }
+
+    /** Not final, so that the call is never inlined. That would move the overflow to the start of a calling method. */
+    @SuppressWarnings("FieldCanBeFinal")
+    private MethodHandle method;
+
+    private StackProbe(int bytes) {
+        MethodType type = MethodType.methodType(int.class, int.class);
+        try {
+            MethodHandles.Lookup generated =
+                    MethodHandles.lookup().defineHiddenClass(classFile(bytes / Long.BYTES), true);
+            method = generated.findStatic(generated.lookupClass(), "probe", type);
+        } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
+            ForeignText.logger(Host.class).warn("cannot test the stack of callers; an overflow may halt a replica", e);
+            method = MethodHandles.identity(int.class);
+        }
+    }
+
+    /** Throws {@link StackOverflowError} if the stack is too short. */
+    void require() {
+        try {
+            var unused = (int) method.invokeExact(1);
+        } catch (Error e) {
+            throw e;
+        } catch (Throwable t) {
+            throw new IllegalStateException(t);
+        }
+    }
+
+    /** Never throws, because its caller has made a lane busy. */
+    boolean fits() {
+        try {
+            require();
+            return true;
+        } catch (VirtualMachineError e) {
+            return false;
+        }
+    }
+
+    /** Returns a class with {@code static int probe(int x) { return 1 / x; }}. See chapter 4 of the JVM specification. */
+    private static byte[] classFile(int locals) throws IOException {
+        // The division can throw, so the compiler must provide for a return to the interpreter.
+        byte[] code = {0x04, 0x1a, 0x6c, (byte) 0xac};
+        String name = StackProbe.class.getName().replace('.', '/') + "Frame";
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.writeInt(0xCAFEBABE);
+        writeShorts(out, 0, JAVA_17, 8); // the version, and the end of the constants
+        for (String text : List.of(name, "java/lang/Object", "probe", "(I)I", "Code")) { // constants 1 to 5
+            out.writeByte(UTF8);
+            out.writeUTF(text);
+        }
+        for (int text = 1; text <= 2; text++) { // constants 6 and 7
+            out.writeByte(CLASS);
+            out.writeShort(text);
+        }
+        writeShorts(out, 0, 6, 7, 0, 0, 1); // flags, class, superclass, no interfaces, no fields, one method
+        writeShorts(out, ACC_STATIC, 3, 4, 1, 5); // its flags, name, type, and one attribute with the code
+        out.writeInt(12 + code.length);
+        writeShorts(out, 2, locals); // max_stack, max_locals
+        out.writeInt(code.length);
+        out.write(code);
+        writeShorts(out, 0, 0, 0); // no handlers, and no attributes of the code or the class
+        return bytes.toByteArray();
+    }
+
+    private static void writeShorts(DataOutputStream out, int... values) throws IOException {
+        for (int value : values) {
+            out.writeShort(value);
+        }
+    }
+}
