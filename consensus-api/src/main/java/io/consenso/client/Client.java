@@ -111,7 +111,7 @@ public final class Client implements GroupCalls, AutoCloseable {
                 this::beginSubmitted);
         completions = new Completions(group + "-client", host, callbacks, submissions);
         RandomGenerator random = host.random();
-        routes = new Routes(transport, group, refusals, random.nextLong());
+        routes = new Routes(transport, group, refusals, lane, random.nextLong());
         commands = new Commands(routes, completions, options, random);
         calls = new Calls(routes);
         feed = new FeedCalls(this, options.requestTimeout());
@@ -147,6 +147,7 @@ public final class Client implements GroupCalls, AutoCloseable {
             client.lane.close();
             throw e;
         }
+        client.routes.watch().start(transport::peers);
         return client;
     }
 
@@ -183,6 +184,7 @@ public final class Client implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
+        Surroundings.requireStack();
         Request<Bytes> request = commands.request(command, version, host.nanoTime() + timeoutNanos);
         submissions.add(request);
         return request.future;
@@ -199,6 +201,7 @@ public final class Client implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+        Surroundings.requireStack();
         ClientQuery.Builder request = ClientQuery.newBuilder()
                 .setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()))
                 .setRenewsLease(LibraryCalls.isRenewal(query));
@@ -438,7 +441,10 @@ public final class Client implements GroupCalls, AutoCloseable {
 
         @Override
         public void onConnect(PeerId peer) {
-            lane.execute(() -> refusals.connected(peer));
+            lane.execute(() -> {
+                refusals.connected(peer);
+                routes.watch().connected(peer);
+            });
         }
 
         @Override
@@ -453,6 +459,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         public void onDisconnect(PeerId peer) {
             lane.execute(() -> {
                 routes.forget(peer);
+                routes.watch().disconnected(peer);
                 calls.disconnected(peer);
                 proceed();
             });

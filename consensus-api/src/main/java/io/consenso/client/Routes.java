@@ -15,6 +15,7 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.Location;
 import io.consenso.spi.Frame;
+import io.consenso.spi.Host;
 import io.consenso.spi.Transport;
 import java.time.Duration;
 import java.util.Comparator;
@@ -58,6 +59,7 @@ final class Routes {
     private final Set<PeerId> misaddressed = new HashSet<>();
 
     private final Refusals refusals;
+    private final MemberWatch watch;
     private final UsedHistory history = new UsedHistory();
     private volatile Optional<Runnable> beforeMove = Optional.empty();
     private volatile Optional<String> end = Optional.empty();
@@ -68,11 +70,17 @@ final class Routes {
     private long epoch;
     private long lastId;
 
-    Routes(Transport transport, String group, Refusals refusals, long firstId) {
+    Routes(Transport transport, String group, Refusals refusals, Host.Lane lane, long firstId) {
         this.transport = transport;
         this.group = group;
         this.refusals = refusals;
         lastId = firstId;
+        watch = new MemberWatch(
+                lane, peer -> send(peer, ClientRequest.newBuilder().setLocate(true)));
+    }
+
+    MemberWatch watch() {
+        return watch;
     }
 
     long nextId() {
@@ -155,12 +163,20 @@ final class Routes {
         if (reply.hasLocation()) {
             // Throws if the name is invalid, before anything has changed.
             var unused = PeerId.of(reply.getLocation().getSelf());
+            watch.answered(from);
         }
         // Without the id of the group, only the name shows that another process has taken the address of a member.
         boolean isMisnamed = !history.hasGroupId()
                 && named.contains(from)
                 && reply.hasLocation()
                 && !reply.getLocation().getSelf().equals(from.value());
+        if (reply.hasLocation() && reply.getId() == 0) {
+            // No request waits for it, so it must not bind an unused client to a history.
+            if (!isMisnamed && history.compare(reply) == UsedHistory.Relation.SAME) {
+                connectOthers(reply.getLocation());
+            }
+            return Optional.empty();
+        }
         UsedHistory.Relation relation = isMisnamed ? UsedHistory.Relation.UNKNOWN : history.compareAndLearn(reply);
         if (relation == UsedHistory.Relation.OTHER) {
             answers.remove(from);
@@ -190,7 +206,7 @@ final class Routes {
 
     void located(PeerId from, Location location, long nowNanos) {
         answers.put(from, location);
-        new TreeMap<>(location.getAddressesMap()).forEach((member, address) -> connect(PeerId.of(member), address));
+        connectOthers(location);
         if (location.getLeads() && (leader.isEmpty() || location.getEpoch() > epoch)) {
             leader = Optional.of(from);
             epoch = location.getEpoch();
@@ -201,11 +217,18 @@ final class Routes {
         }
     }
 
+    private void connectOthers(Location location) {
+        Map<String, String> others = new TreeMap<>(location.getAddressesMap());
+        others.remove(location.getSelf());
+        others.forEach((member, address) -> connect(PeerId.of(member), address));
+    }
+
     private void connect(PeerId member, String address) {
         if (member(member).isEmpty()) {
             try {
                 transport.connect(member, address);
                 named.add(member);
+                watch.expect(member);
             } catch (IllegalArgumentException e) {
                 // An older build has stored a mistyped address. The client must work, so that it can be corrected.
                 if (misaddressed.add(member)) {

@@ -56,8 +56,8 @@ final class UsedHistory {
         used = Optional.of(next);
     }
 
-    /** Compares the sender of a reply with the history. Takes its identity if that is the first or a more complete one. */
-    Relation compareAndLearn(ClientReply reply) {
+    /** Compares the sender of a reply with the history. */
+    Relation compare(ClientReply reply) {
         if (!reply.hasIdentity()) {
             // A group without an id may have members with an older build.
             return hasGroupId() ? Relation.UNKNOWN : Relation.SAME;
@@ -66,9 +66,18 @@ final class UsedHistory {
         if (used.isPresent() && !sender.confirms(used.get())) {
             return sender.differsFrom(used.get()) ? Relation.OTHER : Relation.UNKNOWN;
         }
+        return Relation.SAME;
+    }
+
+    /** Does the same, and takes the identity of the sender if that is the first or a more complete one. */
+    Relation compareAndLearn(ClientReply reply) {
+        Relation relation = compare(reply);
+        if (relation != Relation.SAME || !reply.hasIdentity()) {
+            return relation;
+        }
         boolean isAnswer = reply.hasResults() || reply.getReplyCase() == ClientReply.ReplyCase.REPLY_NOT_SET;
         if (!hasGroupId() && (isAnswer || reply.getLocation().getLeads())) {
-            used = Optional.of(sender);
+            used = Optional.of(IdentityCodec.decode(reply.getIdentity()));
         }
         return Relation.SAME;
     }

@@ -40,8 +40,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Answers the requests of remote clients for one replica. Runs on the threads of the transport and never blocks. */
 public final class ClientServer implements Transport.Receiver {
@@ -69,6 +71,9 @@ public final class ClientServer implements Transport.Receiver {
 
     /** The queries with a deadline of their own, which may be hours away. They end when their client leaves. */
     private final Map<CompletableFuture<Bytes>, PeerId> timedQueries = new ConcurrentHashMap<>();
+
+    /** The connected clients that have asked for the location. They get it again when the members change. */
+    private final Set<PeerId> watchers = new ConcurrentSkipListSet<>();
 
     public ClientServer(
             ServedReplica replica,
@@ -142,6 +147,7 @@ public final class ClientServer implements Transport.Receiver {
     @Override
     public void onDisconnect(PeerId peer) {
         pausedAtNanos.remove(peer);
+        watchers.remove(peer);
         calls.disconnected(peer);
         sessions.disconnected(peer);
         timedQueries.forEach((answer, client) -> {
@@ -150,6 +156,14 @@ public final class ClientServer implements Transport.Receiver {
                 context.callbacks().fail(answer, new ConsensusException.Overloaded("the connection has ended"));
             }
         });
+    }
+
+    /** Sends the location to the clients that have asked for it before. Any thread. */
+    void announceMembers() {
+        if (!watchers.isEmpty()) {
+            ClientReply.Builder notice = location();
+            watchers.forEach(client -> sessions.send(client, notice));
+        }
     }
 
     /** Releases the memory of a closed replica. */
@@ -161,6 +175,9 @@ public final class ClientServer implements Transport.Receiver {
 
     private void dispatch(PeerId from, ClientFrame frame, int frameBytes) {
         ClientRequest request = frame.request();
+        if (request.hasLocate()) {
+            watchers.add(from);
+        }
         if (isRedirected(from, request)) {
             return;
         }

@@ -30,6 +30,7 @@ import io.consenso.runtime.internal.migration.MigrationTurn;
 import io.consenso.runtime.internal.migration.Migrations;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.quiescence.Pacing;
+import io.consenso.runtime.internal.remote.ClientNotices;
 import io.consenso.runtime.internal.repair.Convergence;
 import io.consenso.runtime.internal.repair.Repairs;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
@@ -59,6 +60,7 @@ final class Features {
     final CheckRequests checks;
     final Snapshots snapshots;
     final Bootstrap bootstrap;
+    final ClientNotices clientNotices;
     final Repairs<?> repairs;
     final MembershipChanges members;
     final FailureTolerance tolerance;
@@ -102,6 +104,7 @@ final class Features {
             snapshots.restoreAtStart(newest);
 
             bootstrap = new Bootstrap(loop);
+            clientNotices = new ClientNotices(loop);
             repairs = new Repairs<>(loop, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
             var versions = new VersionAgreement(context, migrations::loggable, isFounding);
@@ -126,6 +129,7 @@ final class Features {
         return List.of(
                 bootstrap,
                 new RemovalNotices(loop),
+                clientNotices,
                 snapshots.demand(),
                 snapshots.exchange(),
                 oldest,

@@ -124,6 +124,7 @@ final class ReplicaAssembly {
         clients = context.options().servesClients()
                 ? Optional.of(new ClientServer(served, loop, snapshots.server(), members, admission))
                 : Optional.empty();
+        clients.ifPresent(features.clientNotices::sendThrough);
         clients.ifPresent(server -> context.node().addresses().clients().serve(context.group(), server));
         try {
             // After all else that can fail, because a running loop votes and writes.
