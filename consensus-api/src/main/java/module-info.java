@@ -51,6 +51,10 @@ module io.consenso.api {
     exports io.consenso.internal.json to
             io.consenso.jackson2,
             io.consenso.jackson3;
+    exports io.consenso.internal.memory to
+            io.consenso.micrometer,
+            io.consenso.storage.rocksdb,
+            io.consenso.transport.netty;
     exports io.consenso.internal.metrics to
             io.consenso.micrometer,
             io.consenso.storage.rocksdb;

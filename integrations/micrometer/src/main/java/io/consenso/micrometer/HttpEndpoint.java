@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.consenso.Addresses;
 import io.consenso.ForeignText;
+import io.consenso.internal.memory.DirectMemory;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -200,7 +201,10 @@ public final class HttpEndpoint implements AutoCloseable {
         } else {
             byte[] body = text.getBytes(UTF_8);
             exchange.sendResponseHeaders(status, body.length);
-            exchange.getResponseBody().write(body);
+            int piece = DirectMemory.pieceBytes(body.length);
+            for (int at = 0; at < body.length; at += piece) {
+                exchange.getResponseBody().write(body, at, Math.min(piece, body.length - at));
+            }
         }
     }
 

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.feed;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.internal.memory.DirectMemory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -124,7 +125,7 @@ final class Overflow implements OlderEvents {
     private void write() throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(unwrittenBytes);
         unwritten.forEach(block -> block.events().copyTo(chunk));
-        for (chunk.flip(); chunk.hasRemaining(); ) {
+        for (chunk.flip(); hasNextPiece(chunk); ) {
             files.getLast().write(chunk, fileBytes + chunk.position());
         }
         chunksByEnd.put(unwritten.getLast().end(), new Chunk(files.getLast(), fileBytes, unwrittenBytes));
@@ -162,12 +163,19 @@ final class Overflow implements OlderEvents {
 
     private static Bytes read(Chunk chunk) throws IOException {
         ByteBuffer events = ByteBuffer.allocate(chunk.length());
-        while (events.hasRemaining()) {
+        while (hasNextPiece(events)) {
             if (chunk.file().read(events, chunk.offset() + events.position()) < 0) {
                 throw new EOFException("the file is too short");
             }
         }
         return Bytes.wrap(events.array());
+    }
+
+    /** Sets the limit of the buffer for the next read or write. Returns false at its end. */
+    private static boolean hasNextPiece(ByteBuffer buffer) {
+        int at = buffer.position();
+        return buffer.limit(at + DirectMemory.pieceBytes(buffer.capacity() - at))
+                .hasRemaining();
     }
 
     private void fail(IOException cause) {

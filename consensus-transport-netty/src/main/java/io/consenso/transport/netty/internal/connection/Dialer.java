@@ -89,7 +89,7 @@ public final class Dialer {
         this.loop = loop;
         bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(loops.client())
+                .channelFactory(loops.client())
                 // TCP retransmits a SYN after 1, 2, 4 and more seconds. A new attempt connects sooner after a network
                 // failure.
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.max(1, (int)

@@ -25,7 +25,7 @@ public final class Listener {
                 wanted.isUnresolved() ? new InetSocketAddress(wanted.getHostString(), wanted.getPort()) : wanted;
         ChannelFuture binding = new ServerBootstrap()
                 .group(loops.group())
-                .channel(loops.server())
+                .channelFactory(loops.server())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .handler(new ChannelInitializer<>() {
                     @Override

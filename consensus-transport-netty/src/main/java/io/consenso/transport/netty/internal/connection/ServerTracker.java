@@ -4,10 +4,10 @@ package io.consenso.transport.netty.internal.connection;
 
 import io.consenso.transport.netty.internal.flow.ConnectionLimit;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 
 /**
@@ -22,8 +22,8 @@ public final class ServerTracker extends ChannelInboundHandlerAdapter {
     }
 
     /** Creates a listening socket with a tracker. A handler in the bootstrap could be replaced by the application. */
-    public static ServerChannel newChannel(Class<? extends ServerChannel> type, Endpoint endpoint) {
-        ServerChannel server = new ReflectiveChannelFactory<>(type).newChannel();
+    public static ServerChannel newChannel(ChannelFactory<? extends ServerChannel> factory, Endpoint endpoint) {
+        ServerChannel server = factory.newChannel();
         ServerTracker tracker = new ServerTracker(endpoint);
         tracker.track(server);
         server.pipeline().addLast(tracker);

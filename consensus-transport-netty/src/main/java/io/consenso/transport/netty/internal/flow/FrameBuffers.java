@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded frames that wait for one connection, in pooled buffers. A long frame has its own buffer. Short frames
+ * The encoded frames that wait for one connection, in Netty buffers. A long frame has its own buffer. Short frames
  * share one until it is full or taken, so the pool, the budget and the channel are called once for many of them. The
  * size of these buffers follows the size of the bursts. Thread-safe.
  */
@@ -155,7 +155,7 @@ public final class FrameBuffers {
     private Buffer encode(String group, Frame frame, int frameBytes, int capacity, Account account) {
         ByteBuf bytes = null;
         try {
-            bytes = channel.alloc().directBuffer(capacity, capacity);
+            bytes = channel.alloc().ioBuffer(capacity, capacity);
             Buffer buffer = new Buffer(bytes, capacity, account);
             buffer.add(group, frame, frameBytes, new CRC32C());
             return buffer;

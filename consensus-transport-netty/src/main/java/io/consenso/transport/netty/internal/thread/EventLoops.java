@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty.internal.thread;
 
+import io.consenso.internal.memory.DirectMemory;
 import io.consenso.spi.Surroundings;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -23,14 +25,17 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The event loop group and the matching channel classes: native epoll if it is available, otherwise NIO.
+ * The event loop group and the matching channels: native epoll if it is available, otherwise NIO. If direct memory is
+ * scarce, they are {@link HeapSockets}.
  *
  * <p>The host application may use Netty 4.1, which lacks the event loop classes of 4.2, or may lack the epoll jar. Each
  * variant is therefore in its own nested class. If the classes that it needs are missing, it fails with a {@link
  * LinkageError}, and the next variant is tried.
  */
 public record EventLoops(
-        EventLoopGroup group, Class<? extends SocketChannel> client, Class<? extends ServerSocketChannel> server) {
+        EventLoopGroup group,
+        ChannelFactory<? extends SocketChannel> client,
+        ChannelFactory<? extends ServerSocketChannel> server) {
     /** Starts event loops whose threads poll for this long before they sleep. */
     public static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
         // Static fields of Netty hold exceptions, whose stacks would keep the classes of the first caller in memory.
@@ -41,6 +46,9 @@ public record EventLoops(
     }
 
     private static EventLoops startBest(int threads, Duration polling, ThreadFactory factory) {
+        if (DirectMemory.isScarce()) {
+            return startInHeap(threads, polling, factory);
+        }
         try {
             if (WithEpoll.isAvailable()) {
                 return WithEpoll.start(threads, polling, factory);
@@ -49,6 +57,11 @@ public record EventLoops(
             // The epoll classes are missing or belong to Netty 4.1.
         }
         return startNio(threads, polling, factory);
+    }
+
+    public static EventLoops startInHeap(int threads, Duration polling, ThreadFactory factory) {
+        return HeapSockets.start(
+                threads, () -> startNio(threads, polling, factory).group());
     }
 
     public static EventLoops startNio(int threads, Duration polling, ThreadFactory factory) {
@@ -83,8 +96,8 @@ public record EventLoops(
             return new EventLoops(
                     new LendingEventLoop.Group(
                             threads, polling, factory, select -> EpollIoHandler.newFactory(0, select)),
-                    EpollSocketChannel.class,
-                    EpollServerSocketChannel.class);
+                    EpollSocketChannel::new,
+                    EpollServerSocketChannel::new);
         }
     }
 
@@ -96,8 +109,8 @@ public record EventLoops(
                             polling,
                             factory,
                             select -> NioIoHandler.newFactory(SelectorProvider.provider(), select)),
-                    NioSocketChannel.class,
-                    NioServerSocketChannel.class);
+                    NioSocketChannel::new,
+                    NioServerSocketChannel::new);
         }
     }
 
@@ -106,7 +119,7 @@ public record EventLoops(
         @SuppressWarnings("deprecation") // the only way in 4.1
         static EventLoops start(int threads, ThreadFactory factory) {
             return new EventLoops(
-                    new NioEventLoopGroup(threads, factory), NioSocketChannel.class, NioServerSocketChannel.class);
+                    new NioEventLoopGroup(threads, factory), NioSocketChannel::new, NioServerSocketChannel::new);
         }
     }
 }

@@ -138,7 +138,7 @@ public final class WireFormat {
 
     private static ByteBuf record(ByteBufAllocator allocator, Bytes body) {
         int length = PREFIX_BYTES + body.length();
-        ByteBuf buffer = allocator.directBuffer(length, length);
+        ByteBuf buffer = allocator.ioBuffer(length, length);
         try {
             ByteBuffer bytes = buffer.nioBuffer(0, length).position(PREFIX_BYTES);
             body.copyTo(bytes);

@@ -60,6 +60,29 @@ class OwnJvmTest {
                 .contains("raft has served", "paxos has served");
     }
 
+    @Test
+    @Tag("long")
+    void scarceDirectMemoryStaysWithinItsBound() throws Exception {
+        assertThat(runWithDirectMemory("10M", 0, "paxos")).contains(DirectMemoryLoad.DONE);
+    }
+
+    @Test
+    @Tag("long")
+    void scarceDirectMemoryStaysWithinItsBoundWithTls() throws Exception {
+        assertThat(runWithDirectMemory("10M", 0, "raft-tls")).contains(DirectMemoryLoad.DONE);
+    }
+
+    @Test
+    void aStartWithTooLittleDirectMemoryNamesTheFlag() throws Exception {
+        assertThat(runWithDirectMemory("512K", 1, "raft")).contains("raise -XX:MaxDirectMemorySize", "Node.start");
+    }
+
+    private String runWithDirectMemory(String limit, int status, String variant) throws Exception {
+        List<String> java = new ArrayList<>(java(System.getProperty("java.home"), "-XX:MaxDirectMemorySize=" + limit));
+        java.addAll(List.of("-Xmx1g", "-XX:+UseSerialGC", "-XX:ActiveProcessorCount=64"));
+        return run(java, status, DirectMemoryLoad.class, directory.toString(), variant);
+    }
+
     private static List<String> java(String home, String option) {
         return List.of(Path.of(home, "bin", "java").toString(), option);
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.log.journal;
 
+import io.consenso.internal.memory.DirectMemory;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
@@ -13,15 +14,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes changes durable. Each call appends one record with one write. A record begins at a new block, so no write
- * touches a block of an earlier record.
+ * Makes changes durable. Each call appends one record, with one write if it fits into the direct buffer. A record begins
+ * at a new block, so no write touches a block of an earlier record.
  *
  * <p>Only one thread at a time may append. After an exception, do not append again, unless it is a {@link
  * StorageFullException}.
  */
 public final class Journal implements Closeable {
-    /** A larger buffer is used for one write only. */
-    private static final int BUFFER_BYTES_KEPT = 8 << 20;
+    /** A longer record is built in the heap, and written in pieces of this size. */
+    private static final int BUFFER_BYTES_MAX = DirectMemory.isScarce() ? 1 << 20 : 8 << 20;
 
     private final SegmentPool pool;
     private final long storageId;
@@ -37,7 +38,9 @@ public final class Journal implements Closeable {
     private long position;
     private volatile long sequence;
     private volatile long writtenBytes;
-    private ByteBuffer buffer = allocate(64 << 10);
+
+    /** Takes scarce memory at the start, because the application may have used it up later. */
+    private ByteBuffer buffer = allocate(DirectMemory.isScarce() ? BUFFER_BYTES_MAX : 64 << 10);
 
     /** Call {@link #repeat} first. */
     public Journal(SegmentPool pool, Identity identity, boolean fsync, RecoveredJournal found) throws IOException {
@@ -56,7 +59,7 @@ public final class Journal implements Closeable {
     }
 
     private static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocateDirect(bytes + Blocks.BYTES).alignedSlice(Blocks.BYTES);
+        return DirectMemory.allocate(bytes + Blocks.BYTES).alignedSlice(Blocks.BYTES);
     }
 
     /** Returns the sequence number of the last record, which is on disk. */
@@ -113,11 +116,11 @@ public final class Journal implements Closeable {
         if (bytes > 1 << 30) {
             throw new IOException("a write of " + contentMax + " bytes is too large");
         }
-        ByteBuffer record = buffer;
-        if (bytes > record.capacity()) {
-            record = allocate(Integer.highestOneBit((int) bytes - 1) << 1);
-            buffer = record.capacity() <= BUFFER_BYTES_KEPT ? record : buffer;
+        int wanted = (int) Math.min(bytes, BUFFER_BYTES_MAX);
+        if (wanted > buffer.capacity()) {
+            buffer = allocate(Integer.highestOneBit(wanted - 1) << 1);
         }
+        ByteBuffer record = bytes <= buffer.capacity() ? buffer : ByteBuffer.allocate((int) bytes);
         return record.clear().limit((int) bytes).position(JournalRecord.HEADER);
     }
 
@@ -153,7 +156,11 @@ public final class Journal implements Closeable {
         }
         JournalRecord.seal(record, storageId, incarnation, number);
         try {
-            file.write(record, position);
+            if (record.isDirect()) {
+                file.write(record, position);
+            } else {
+                writeInPieces(file, record);
+            }
         } catch (IOException e) {
             if (position == 0) {
                 close();
@@ -168,6 +175,14 @@ public final class Journal implements Closeable {
         position += record.limit();
         writtenBytes += record.limit();
         sequence = number;
+    }
+
+    /** A crash between two pieces leaves a torn record, as it can within one write. */
+    private void writeInPieces(SegmentFile target, ByteBuffer record) throws IOException {
+        for (int at = 0; at < record.limit(); at += buffer.capacity()) {
+            ByteBuffer piece = record.slice(at, Math.min(buffer.capacity(), record.limit() - at));
+            target.write(buffer.clear().put(piece).flip(), position + at);
+        }
     }
 
     @Override

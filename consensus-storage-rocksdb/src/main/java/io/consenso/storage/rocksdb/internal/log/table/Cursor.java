@@ -48,7 +48,7 @@ public final class Cursor implements AutoCloseable {
         return iterator.key();
     }
 
-    /** Copies the key to the start of this direct buffer. */
+    /** Copies the key to the start of this buffer. */
     void key(ByteBuffer target) {
         iterator.key(target.clear());
     }
@@ -57,7 +57,7 @@ public final class Cursor implements AutoCloseable {
         return iterator.value();
     }
 
-    /** Copies as much of the value as fits into this direct buffer. Returns the full length of the value. */
+    /** Copies as much of the value as fits into this buffer. Returns the full length of the value. */
     int value(ByteBuffer target) {
         return iterator.value(target);
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class DatabaseLoader {
     private final LogDatabase database;
     private final LogTable table;
-    private final ByteBuffer entryKey = ByteBuffer.allocateDirect(Keys.LENGTH);
-    private ByteBuffer value = ByteBuffer.allocateDirect(256 << 10);
+    private final ByteBuffer entryKey = ByteBuffer.allocate(Keys.LENGTH);
+    private ByteBuffer value = ByteBuffer.allocate(256 << 10);
 
     DatabaseLoader(LogDatabase database, LogTable table) {
         this.database = database;
@@ -132,7 +132,7 @@ final class DatabaseLoader {
     private ByteBuffer value(Cursor cursor) {
         int length = cursor.value(value.clear());
         if (length > value.capacity()) {
-            value = ByteBuffer.allocateDirect(Integer.highestOneBit(length) << 1);
+            value = ByteBuffer.allocate(length + length / 4);
             cursor.value(value.clear());
         }
         return value;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
+import io.consenso.internal.memory.DirectMemory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,9 +55,13 @@ public final class LiveFiles {
 
     private static void copyStart(Path file, long length, Path copy) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] start = in.readNBytes(Math.toIntExact(length));
-            if (start.length < length) {
-                throw new EOFException(file + " is shorter than " + length + " bytes");
+            byte[] start = new byte[Math.toIntExact(length)];
+            for (int at = 0; at < start.length; ) {
+                int count = in.read(start, at, DirectMemory.pieceBytes(start.length - at));
+                if (count < 0) {
+                    throw new EOFException(file + " is shorter than " + length + " bytes");
+                }
+                at += count;
             }
             Files.write(copy, start);
         }

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.internal.state.manifest;
 
 import io.consenso.storage.rocksdb.proto.StateManifest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,8 +20,8 @@ public final class ManifestFile {
 
     /** Returns the manifest in a directory, or an empty one if there is none. */
     public static StateManifest read(Path directory) throws IOException {
-        try {
-            return StateManifest.parseFrom(Files.readAllBytes(directory.resolve(NAME)));
+        try (InputStream in = Files.newInputStream(directory.resolve(NAME))) {
+            return StateManifest.parseFrom(in);
         } catch (NoSuchFileException e) {
             return StateManifest.getDefaultInstance();
         }
