@@ -13,6 +13,7 @@ import io.consenso.client.ClientOptions;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
+import io.consenso.raft.RaftOptions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -164,7 +165,10 @@ final class DirectMemoryLoad {
     private Member start(String id) throws IOException {
         NettyTransport transport = bind(NettyOptions.builder(PeerId.of(id), peers), id);
         Node node = Node.start(transport, RocksStorage.at(directory.resolve(id)));
-        EngineFactory<?> engine = variant.startsWith("paxos") ? Paxos.engine() : Raft.engine();
+        // On a busy machine, heartbeats wait for seconds while a long frame is encrypted.
+        RaftOptions raft =
+                RaftOptions.builder().electionTimeout(Duration.ofSeconds(8)).build();
+        EngineFactory<?> engine = variant.startsWith("paxos") ? Paxos.engine() : Raft.engine(raft);
         ReplicaOptions options = ReplicaOptions.builder()
                 .servesClients(true)
                 .trailingEntries(0)
