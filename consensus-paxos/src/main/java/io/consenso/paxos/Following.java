@@ -19,7 +19,6 @@ final class Following extends Phase {
     private boolean isLeaderHeard;
     private long heardAt;
     private long deadline;
-    private boolean hasAbstained;
 
     private Following(PaxosState state, long timeoutNanos) {
         super(state);
@@ -65,7 +64,8 @@ final class Following extends Phase {
     /** Returns the end of the election timeout, or of the leader's lease if that is later. */
     @Override
     long wakeAtNanos() {
-        return Math.max(deadline, state().leaseGrant().endsAtNanos());
+        long end = Math.max(deadline, state().leaseGrant().endsAtNanos());
+        return end == Long.MAX_VALUE ? end : end + state().abstentionNanos();
     }
 
     /** Records a message from the leader whose ballot is promised here, and restarts the election timer. */
@@ -81,7 +81,6 @@ final class Following extends Phase {
 
     /** Restarts the election timer. Learners and witnesses have none. */
     void restartElectionTimer() {
-        hasAbstained = false;
         deadline = state().mayLead() ? state().now() + state().delays().timeoutNanos() : Long.MAX_VALUE;
     }
 
@@ -108,15 +107,6 @@ final class Following extends Phase {
 
     void tick() {
         reads.expire(state().now() - 2 * state().electionTimeoutNanos());
-        if (state().isAvoided(state().self())
-                && !hasAbstained
-                && state().now() >= wakeAtNanos()
-                && !state().isSoleVoter()) {
-            // The timers of all others end first. Only once, because perhaps none of them can win.
-            hasAbstained = true;
-            isLeaderHeard = false;
-            deadline = state().now() + 2 * state().delays().timeoutNanos();
-        }
     }
 
     @Override

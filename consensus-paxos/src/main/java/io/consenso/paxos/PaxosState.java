@@ -86,6 +86,11 @@ final class PaxosState {
         return avoided.contains(member);
     }
 
+    /** Returns how much later this replica starts an election while it is avoided, so that all others go first. */
+    long abstentionNanos() {
+        return isAvoided(self) && !isSoleVoter() ? 3 * electionTimeoutNanos() : 0;
+    }
+
     PeerId self() {
         return self;
     }

@@ -24,7 +24,6 @@ final class Follower extends RaftRole {
     private boolean isLeaderHeard;
     private long heardAt;
     private long deadline;
-    private boolean hasAbstained;
     private long acceptedTo = NOTHING;
 
     /** Whether a closed connection has shortened the election timeout, and no other candidate has extended it. */
@@ -74,7 +73,7 @@ final class Follower extends RaftRole {
     /** Returns the end of the election timeout. A replica that may not start an election needs no tick. */
     @Override
     long wakeAtNanos() {
-        return state().memberships().mayCampaign() ? deadline : Long.MAX_VALUE;
+        return state().memberships().mayCampaign() ? deadline + state().abstentionNanos() : Long.MAX_VALUE;
     }
 
     /** Records a message from the leader of this term and restarts the election timer. */
@@ -92,7 +91,6 @@ final class Follower extends RaftRole {
 
     /** Restarts the election timer, for example after this replica has granted a vote (3.4). */
     void restartElectionTimer() {
-        hasAbstained = false;
         deadline = state().now() + timeoutNanos;
         isDeadlineEarly = false;
     }
@@ -131,15 +129,6 @@ final class Follower extends RaftRole {
     void tick() {
         // An answer that is two election timeouts late is considered lost.
         reads.expire(state().now() - 2 * state().electionTimeoutNanos());
-        if (state().isAvoided(state().self())
-                && !hasAbstained
-                && state().now() >= wakeAtNanos()
-                && !state().isSoleVoter()) {
-            // The timers of all others end first. Only once, because perhaps none of them can win.
-            hasAbstained = true;
-            isLeaderHeard = false;
-            deadline = state().now() + 2 * state().delays().timeoutNanos();
-        }
     }
 
     @Override
