@@ -64,7 +64,7 @@ public interface GroupAdmin {
      * <p>If {@code to} cannot take over, the future fails with {@link ConsensusException.NotLeader}, whose message has the
      * reason, and the leader goes on. This takes at most an election timeout, in which commands wait. If {@code to} does not
      * answer or needs a snapshot, the future fails at once. After a timeout, {@code to} may still take over shortly
-     * afterwards.
+     * afterwards. If {@code to} hangs, the transfer first waits up to the request timeout for it, while commands continue.
      */
     CompletableFuture<PeerId> transferLeadership(PeerId to);
 

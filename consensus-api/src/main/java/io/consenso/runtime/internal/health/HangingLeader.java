@@ -22,7 +22,8 @@ import org.slf4j.Logger;
  * period is longer than a voter needs to report a hang, so a command that is slow everywhere finds no successor.
  *
  * <p>Some slow work follows the leader, such as the queries of remote clients. So every member doubles the period when it
- * sees a hanging leader replaced, until no leader has hung for a minute.
+ * sees a hanging leader replaced, until no leader has hung for a minute. Work that never ends would still stop one
+ * member after the other, so a leader stays for as long as the one that it has replaced hangs.
  *
  * <p>A leader whose disk hangs cannot vote for its successor. {@code DiskLag} and {@code CommitWatch} replace it, because
  * they know whether the others can do without it.
@@ -41,6 +42,9 @@ public final class HangingLeader extends LoopTask {
 
     /** The last known leader, if it could not serve. */
     private Optional<PeerId> hanging = Optional.empty();
+
+    /** The last leader that was replaced while it hung, until it recovers or leaves. */
+    private Optional<PeerId> predecessor = Optional.empty();
 
     private long retryAt = Long.MIN_VALUE;
     private int attempts;
@@ -65,7 +69,7 @@ public final class HangingLeader extends LoopTask {
 
     @Override
     protected void afterProposals(long nowNanos) {
-        if (!loop.isLeader() || hanging.isEmpty() || ability.isDiskHanging(nowNanos)) {
+        if (!loop.isLeader() || hanging.isEmpty() || predecessor.isPresent() || ability.isDiskHanging(nowNanos)) {
             return;
         }
         // Only a recent frame shows that a voter is still fit.
@@ -94,12 +98,18 @@ public final class HangingLeader extends LoopTask {
         if (progress.leader().isPresent()) {
             adjustGrace(progress.leader(), nowNanos);
         }
+        predecessor = predecessor.filter(peer -> !ability.canServe(peer)
+                && progress.membership().isVoter(peer)
+                && !peer.equals(loop.context().self()));
     }
 
     private void adjustGrace(Optional<PeerId> leader, long nowNanos) {
         if (hanging.isPresent()) {
             resetAt = nowNanos + RESET_NANOS;
-            graceNanos = hanging.equals(leader) ? graceNanos : Math.min(2 * graceNanos, GRACE_NANOS_MAX);
+            if (!hanging.equals(leader)) {
+                graceNanos = Math.min(2 * graceNanos, GRACE_NANOS_MAX);
+                predecessor = hanging;
+            }
         } else if (nowNanos >= resetAt) {
             graceNanos = firstGraceNanos;
         }

@@ -19,9 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Decides whether this replica can serve, and learns the same about its peers. A replica cannot serve while a write or a
  * step of the apply lane has lasted for {@link ReplicaContext#HANGING_NANOS}.
  *
- * <p>Such a replica still votes. But it is not ready, the engines avoid it as leader, {@link FailureTolerance} does not
- * count it, and {@link HangingLeader} replaces it. They all ask this class, so another reason for which the state is
- * unavailable needs only a time in {@link #stateBusySince} and a text in {@link #problem}.
+ * <p>Such a replica still votes. But the engines avoid it as leader, {@link FailureTolerance} does not count it, and
+ * {@link HangingLeader} replaces it.
  *
  * <p>Loop lane only, unless a method says otherwise.
  */
@@ -36,20 +35,48 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     private final Set<PeerId> readers = new HashSet<>();
 
     private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+
+    /** How much longer than other steps a snapshot or a codec may take: until requests time out behind it. */
+    private final long allowanceNanos;
+
+    /** When the decoding in progress has used up its allowance. */
+    private volatile long decodingLateAt = NEVER;
+
+    private volatile boolean isAsleep;
     private boolean hasChanged;
     private boolean isStateHanging;
 
     public ServingAbility(ReplicaLoop<?> loop) {
         super(loop);
         context = loop.context();
+        allowanceNanos = Math.max(0, context.deadline(0) - ReplicaContext.HANGING_NANOS);
     }
 
-    /** Returns why this replica cannot serve. Any thread. */
+    /** Notes that the codec begins to check commands of a remote client, which all others wait for. One thread at a time. */
+    public void beginDecoding() {
+        decodingLateAt = context.host().nanoTime() + allowanceNanos;
+        if (isAsleep) {
+            checkLater();
+        }
+    }
+
+    public void endDecoding() {
+        decodingLateAt = NEVER;
+    }
+
+    /**
+     * Returns the hang that makes this replica unready. The tasks of features get the allowance, because all members may
+     * capture a large state at the same time. Any thread.
+     */
     public Optional<String> problem(long nowNanos) {
         if (isDiskHanging(nowNanos)) {
             return Optional.of("the disk hangs");
         }
-        return isStateHanging(nowNanos) ? Optional.of("the state machine or a callback hangs") : Optional.empty();
+        long longAgo = nowNanos - ReplicaContext.HANGING_NANOS;
+        boolean hangs = loop.apply().isBusySince(longAgo)
+                || decodingLateAt < longAgo
+                || isStateHanging(nowNanos - allowanceNanos);
+        return hangs ? Optional.of("the state machine or a callback hangs") : Optional.empty();
     }
 
     boolean isDiskHanging(long nowNanos) {
@@ -62,11 +89,12 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
 
     /** Returns since when the state is unavailable, or {@link #NEVER}. To restore a fetched snapshot may take long. */
     long stateBusySince() {
-        return loop.apply().busySince(loop.progress().fetch().isEmpty());
+        return Math.min(
+                decodingLateAt, loop.apply().busySince(loop.progress().fetch().isEmpty()));
     }
 
     /** Returns false if the member is known to be unable to serve. */
-    boolean canServe(PeerId member) {
+    public boolean canServe(PeerId member) {
         return !unable.contains(member);
     }
 
@@ -132,7 +160,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     /** No heartbeat runs the loop of a sleeping replica, so the work of its apply lane needs a timer. */
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
-        boolean isAsleep = !loop.clock().isRunning();
+        isAsleep = !loop.clock().isRunning();
         loop.apply().setBeforeTask(isAsleep ? this::checkLater : null);
         if (isAsleep && stateBusySince() != NEVER) {
             checkLater();

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Hands leadership over: when the application requests it, when a preferred leader is available, and before this
@@ -39,6 +40,7 @@ public final class LeadershipTransfer extends LoopTask {
 
     private final ReplicaContext context;
     private final DiskSpace space;
+    private final Predicate<PeerId> canServe;
     /** The preferred leaders that have sent a frame since the last attempt to hand over to them. */
     private final Set<PeerId> untried = new HashSet<>();
 
@@ -72,10 +74,11 @@ public final class LeadershipTransfer extends LoopTask {
         }
     }
 
-    public LeadershipTransfer(ReplicaLoop<?> loop, DiskSpace space) {
+    public LeadershipTransfer(ReplicaLoop<?> loop, DiskSpace space, Predicate<PeerId> canServe) {
         super(loop);
         context = loop.context();
         this.space = space;
+        this.canServe = canServe;
         preferenceAt = context.host().nanoTime() + PREFERENCE_NANOS;
         loop.end().handOverWith(this::resign);
     }
@@ -114,7 +117,12 @@ public final class LeadershipTransfer extends LoopTask {
         Engine<?> engine = loop.engine();
         Progress progress = loop.progress();
         for (Request request : requests) {
-            if (!request.isStarted) {
+            // A voter that seems to hang may only be in a slow call, so it has until the deadline.
+            boolean waits = loop.isLeader()
+                    && !request.to.equals(context.self())
+                    && !canServe.test(request.to)
+                    && nowNanos - request.deadlineNanos < 0;
+            if (!request.isStarted && !waits) {
                 request.isStarted = true;
                 engine.transferLeadership(request.to);
             }

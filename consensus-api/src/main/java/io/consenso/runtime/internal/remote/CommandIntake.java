@@ -53,10 +53,12 @@ final class CommandIntake {
     private void orderChecked(Admission admission, PeerId client, CommandBlock block, Runnable release) {
         Optional<CommandBlock> checked = Optional.empty();
         try {
+            replica.ability().beginDecoding();
             checked = isClosed ? Optional.empty() : Optional.of(check(admission, block));
         } catch (MalformedFrameException e) {
             loop.router().droppedInvalid(client, e);
         } finally {
+            replica.ability().endDecoding();
             checked.ifPresentOrElse(accepted -> loop.order(accepted, release), release);
         }
     }

@@ -15,6 +15,7 @@ import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.feed.FeedPage;
+import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ConsumerReport;
 import java.util.List;
@@ -79,6 +80,8 @@ public interface ServedReplica {
     Optional<String> advice();
 
     OptionalInt toleratedFailures();
+
+    ServingAbility ability();
 
     /** Returns why commands are refused for lack of space, if they are. */
     Optional<String> spaceRefusal();

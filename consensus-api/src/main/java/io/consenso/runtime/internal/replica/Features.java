@@ -76,9 +76,9 @@ final class Features {
         this.store = store;
         ReplicaContext context = loop.context();
         space = new DiskSpace(loop);
-        transfer = new LeadershipTransfer(loop, space);
-        catchUp = new CatchUp(loop);
         ability = new ServingAbility(loop);
+        transfer = new LeadershipTransfer(loop, space, ability::canServe);
+        catchUp = new CatchUp(loop);
         clocks = new ClockRounds(loop);
         digests = new DigestComparison(loop, catchUp, transfer);
         Outcomes outcomes = digests.outcomes();

@@ -33,6 +33,7 @@ import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.feed.FeedPage;
+import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.internal.membership.LongIds;
 import io.consenso.runtime.internal.membership.StorageReplacement;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -245,6 +246,11 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public CompletableFuture<Void> transferLeadership(PeerId to) {
         return features.transfer.request(to);
+    }
+
+    @Override
+    public ServingAbility ability() {
+        return features.ability;
     }
 
     @Override

@@ -185,6 +185,24 @@ class AdmissionTest extends ClusterTest<StateMachine> {
     }
 
     @Test
+    void aLeaderWhoseCodecHangsHandsOver() {
+        for (long idleMillis : new long[] {0, 60_000}) {
+            PeerId leader = start(3, 1);
+            await(submit(REMOTE, "good"));
+            run(idleMillis);
+            onSlow = () -> {
+                onSlow = () -> {};
+                node(leader).takes(Duration.ofHours(1));
+            };
+            var unused = submit(REMOTE, "slow");
+            run(16_000);
+
+            assertThat(await(submit(REMOTE, "good"))).isGreaterThan(1);
+            assertThat(cluster.replica(leader).orElseThrow().health().isReady()).isFalse();
+        }
+    }
+
+    @Test
     void aCommandForAHigherVersionIsNotSupported() {
         PeerId leader = start(3, 1);
         for (PeerId peer : List.of(leader, REMOTE)) {

@@ -38,7 +38,7 @@ class ConsumerOfPrimaryTest extends ClusterTest<PrimaryStateMachine> {
         @Override
         public Executed execute(Command request) {
             executions++;
-            node(peer).takes(Duration.ofMillis(60));
+            node(peer).takes(Duration.ofMillis(request.payload().toUtf8().equals("hangs on " + peer) ? 30_000 : 60));
             return new Executed(request.payload(), Bytes.EMPTY);
         }
 
@@ -68,6 +68,29 @@ class ConsumerOfPrimaryTest extends ClusterTest<PrimaryStateMachine> {
 
     @Override
     public void forget() {}
+
+    @Test
+    void aBackupTakesOverFromAPrimaryThatHangs() {
+        PeerId leader = start(3, 1);
+        PeerId backup = others(leader).get(0);
+        List<String> events = new ArrayList<>();
+        for (PeerId peer : cluster.peers()) {
+            var replica = cluster.replica(peer).orElseThrow();
+            node(peer)
+                    .run(() -> replica.consume(
+                            "outbox", event -> events.add(event.value().toUtf8())));
+        }
+        run(500);
+        var unused = send(leader, "hangs on " + leader);
+        run(9_000);
+        assertThat(cluster.leader()).contains(leader);
+        cluster.await(send(backup, "next"), Duration.ofSeconds(3));
+        run(30_000);
+        cluster.await(send(leader, "last"), SOON);
+        run(300);
+        assertThat(events).containsSubsequence("next", "last").doesNotHaveDuplicates();
+        assertThat(cluster.halted()).isEmpty();
+    }
 
     @Test
     void storedPositionsOutdateNoUpdate() {

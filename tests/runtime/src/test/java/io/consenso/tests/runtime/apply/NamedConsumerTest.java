@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.EventsLostException;
 import io.consenso.FeedEvent;
@@ -128,6 +129,23 @@ class NamedConsumerTest extends NotesTest {
         assertThat(texts()).isEqualTo(numbers(0, 10));
         assertThat(others(leader))
                 .allMatch(peer -> lag(peer) == 0 && advice(peer).isEmpty());
+    }
+
+    @Test
+    void timersAndConsumersLeaveALeaderThatHangs() {
+        PeerId leader = startConsuming(3);
+        note(leader, 0, 2);
+        execute(leader, "in 2000 a note 2");
+        run(1_000);
+        var unused = cluster.call(
+                leader,
+                replica -> replica.propose(Bytes.ofUtf8("cancel none"))
+                        .thenRun(() -> node(leader).takes(Duration.ofSeconds(20))));
+        run(5_000);
+        assertThat(texts()).isEqualTo(numbers(0, 3));
+        run(20_000);
+        assertThat(texts()).isEqualTo(numbers(0, 3));
+        assertThat(eventsOn(leader)).hasSize(2);
     }
 
     @Test

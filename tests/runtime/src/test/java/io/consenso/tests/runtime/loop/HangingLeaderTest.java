@@ -107,7 +107,7 @@ class HangingLeaderTest extends ReplicaTest {
         options.sleepAfter(Duration.ofMillis(500));
         PeerId leader = started(1);
         PeerId voter = others(leader).get(0);
-        hang(voter, Duration.ofSeconds(10));
+        hang(voter, Duration.ofSeconds(20));
         run(5_000);
         assertThat(replica(leader).toleratedFailures()).hasValue(0);
         assertThat(failureOf(cluster.transferLeadership(leader, voter))).hasMessageContaining("hangs");
@@ -176,6 +176,106 @@ class HangingLeaderTest extends ReplicaTest {
         propose(leader, "first");
         hang(leader, FOR_EVER);
         assertReplaced(leader);
+    }
+
+    @Test
+    void aPeriodicSnapshotMakesAReplicaUnreadyOnlyAfterTheRequestTimeout() {
+        options.snapshotEvery(1_000_000, 1L << 30, Duration.ofSeconds(15));
+        started(1);
+        cluster.peers().forEach(peer -> hooks(peer).snapshot = () -> node(peer).takes(FOR_EVER));
+        runUntil(() -> cluster.peers().stream().anyMatch(peer -> hooks(peer).snapshots > 0));
+        run(9_000);
+        assertThat(cluster.peers()).allMatch(peer -> replica(peer).health().isReady());
+        run(30_000);
+        assertThat(cluster.peers()).noneMatch(peer -> replica(peer).health().isReady());
+    }
+
+    @Test
+    void aPauseOfAllProcessesDuringACommandLeavesNoTrace() {
+        PeerId first = started(1);
+        cluster.peers()
+                .forEach(peer -> hooks(peer).apply = command -> node(peer).takes(Duration.ofMillis(200)));
+        CompletableFuture<Bytes> reply = send(first, "paused");
+        run(100);
+        cluster.peers().forEach(peer -> node(peer).pause(Duration.ofSeconds(6)));
+        run(8_000);
+        assertThat(reply).isCompleted();
+        assertThat(cluster.peers()).allMatch(peer -> replica(peer).health().isReady());
+        assertThat(replica(cluster.awaitLeader(SOON)).toleratedFailures()).hasValue(1);
+    }
+
+    @Test
+    void aTransferOutlastsACommandThatIsSlowEverywhere() {
+        PeerId leader = slowEverywhere(9);
+        cluster.await(cluster.transferLeadership(leader, others(leader).get(0)), SOON);
+    }
+
+    @Test
+    void aClosedLeaderIsReplacedByTheEndOfASlowCommand() {
+        PeerId leader = slowEverywhere(3);
+        node(leader).run(replica(leader)::close);
+        assertServedSoonWithout(leader);
+    }
+
+    @Test
+    void aKilledLeaderIsReplacedByTheEndOfASlowCommand() {
+        PeerId leader = slowEverywhere(3);
+        node(leader).kill();
+        assertServedSoonWithout(leader);
+    }
+
+    @Test
+    void aQueryThatHangsEachLeaderSparesTheLastVoter() {
+        options.servesClients(true);
+        for (long seed = 1; seed <= 6; seed++) {
+            started(seed);
+            SimulatedNode outside = simulation.node(PeerId.of("client"));
+            Client client = cluster.await(
+                    outside.call(() -> CompletableFuture.completedFuture(
+                            Client.open(outside.transport(), GROUP, ClientOptions.defaults(), outside.host()))),
+                    SOON);
+            cluster.await(outside.call(() -> client.propose(Bytes.EMPTY)), SOON);
+            cluster.peers()
+                    .forEach(peer -> hooks(peer).query = query -> node(peer).takes(FOR_EVER));
+            for (int i = 0; i < 3; i++) {
+                failureOf(outside.call(() -> client.query(Bytes.EMPTY, ReadMode.LINEARIZABLE)));
+            }
+            assertThat(cluster.peers())
+                    .as("seed %s", seed)
+                    .filteredOn(peer -> replica(peer).health().isReady())
+                    .singleElement()
+                    .satisfies(peer -> propose(peer, "served"));
+        }
+    }
+
+    @Test
+    void aSecondHangingLeaderHandsOverOnceTheFirstHasRestarted() {
+        PeerId first = started(1);
+        hang(first, FOR_EVER);
+        assertReplaced(first);
+        PeerId second = cluster.awaitLeader(SOON);
+        hang(second, FOR_EVER);
+        run(20_000);
+        node(first).kill();
+        restart(first);
+        assertReplaced(second);
+    }
+
+    /** Returns the leader when all members have spent 2.5 s in a command that takes this long. */
+    private PeerId slowEverywhere(int seconds) {
+        PeerId leader = started(1);
+        for (PeerId peer : cluster.peers()) {
+            hooks(peer).apply = command -> node(peer).takes(Duration.ofSeconds(seconds));
+        }
+        var unused = send(leader, "slow");
+        run(2_500);
+        cluster.peers().forEach(peer -> hooks(peer).apply = command -> {});
+        return leader;
+    }
+
+    private void assertServedSoonWithout(PeerId former) {
+        cluster.await(send(others(former).get(0), "next"), Duration.ofSeconds(1));
+        assertThat(others(former)).anyMatch(peer -> cluster.status(peer).role() == Role.LEADER);
     }
 
     private PeerId started(long seed) {

@@ -1,0 +1,44 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.partitions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.ReadMode;
+import io.consenso.Role;
+import io.consenso.runtime.Replica;
+import io.consenso.testkit.simulation.SimulatedNode;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class HangingPartitionTest extends PartitionedTest {
+    @Test
+    void theBalancerHandsBackOnlyAfterTheHang() {
+        prepare(3);
+        cluster.found(1, 2, 3);
+        Replica leader = cluster.replicasOf(cluster.group(0))
+                .filter(replica -> replica.status().role() == Role.LEADER)
+                .findAny()
+                .orElseThrow();
+        int number = PartitionedCluster.number(leader.node().self());
+        SimulatedNode node = cluster.node(number);
+        var unused = node.call(
+                () -> leader.query(Bytes.EMPTY, ReadMode.LOCAL).thenRun(() -> node.takes(Duration.ofSeconds(60))));
+        cluster.run(6_000);
+        assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
+        long epoch = leader.status().epoch();
+
+        PartitionedCluster.Caller client = cluster.client(number);
+        for (int i = 1; i <= 5; i++) {
+            addToAll(client, i);
+            cluster.run(9_000);
+        }
+
+        assertThat(leader.status().epoch()).isEqualTo(epoch);
+        cluster.run(10_000);
+        assertBalanced(cluster.awaitSettled());
+    }
+}
