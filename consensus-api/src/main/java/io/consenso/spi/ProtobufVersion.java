@@ -13,6 +13,7 @@ import java.util.jar.Manifest;
 /**
  * Checks the version of Protocol Buffers, which the application may have chosen. With an unsupported one, some message
  * would fail to link much later. The check looks for classes, because a jar with all dependencies has lost the versions.
+ * It demands only classes that the generated code refers to, because a minimized jar lacks the others.
  */
 @Internal
 public final class ProtobufVersion {
@@ -31,7 +32,7 @@ public final class ProtobufVersion {
     static void require(ClassLoader loader) {
         Optional<Reported> numbered = Reported.in(loader);
         boolean isSupported = has(loader, "GeneratedMessageV3")
-                && has(loader, "MapFieldBuilder")
+                && has(loader, "MapFieldReflectionAccessor")
                 && numbered.map(number -> number.minor() >= MINOR_OF_4_MIN).orElse(true);
         if (!isSupported) {
             String found = numbered.map(Reported::text)
