@@ -22,6 +22,8 @@ module io.consenso.api {
     requires static transitive org.jspecify;
     requires com.google.protobuf;
     requires org.slf4j;
+    // The storage needs it for direct I/O, and as an automatic module cannot require it.
+    requires jdk.unsupported;
 
     exports io.consenso;
     exports io.consenso.autopilot;
@@ -66,8 +68,17 @@ module io.consenso.api {
     exports io.consenso.runtime.internal.timer to
             io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to
+            consensus.cli,
             io.consenso.testkit;
     exports io.consenso.spi;
 
     uses io.consenso.autopilot.WantedMembersProvider;
+
+    // Generated protobuf messages use reflection, for example in toString.
+    opens io.consenso.autopilot.proto to
+            com.google.protobuf;
+    opens io.consenso.engine.proto to
+            com.google.protobuf;
+    opens io.consenso.runtime.proto to
+            com.google.protobuf;
 }

@@ -16,4 +16,8 @@ module io.consenso.coordination {
     exports io.consenso.coordination.mutex;
     exports io.consenso.coordination.service;
     exports io.consenso.coordination;
+
+    // Generated protobuf messages use reflection, for example in toString.
+    opens io.consenso.coordination.service.proto to
+            com.google.protobuf;
 }

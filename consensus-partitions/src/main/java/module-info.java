@@ -18,4 +18,8 @@ module io.consenso.partitions {
             consensus.cli;
     exports io.consenso.partitions.proto to
             consensus.cli;
+
+    // Generated protobuf messages use reflection, for example in toString.
+    opens io.consenso.partitions.proto to
+            com.google.protobuf;
 }
