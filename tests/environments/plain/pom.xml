@@ -1,0 +1,127 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>app</groupId>
+  <artifactId>app</artifactId>
+  <version>1</version>
+  <description>An application with only the documented dependencies. lab/check environments builds and runs it.</description>
+
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-raft</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-paxos</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-transport-netty</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-storage-rocksdb</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson2</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson3</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.20</version>
+      <scope>runtime</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <finalName>app</finalName>
+    <plugins>
+      <plugin>
+        <!-- The default of Maven 3.8 is too old for modules. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>shaded</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-shade-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>shade</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <minimizeJar>true</minimizeJar>
+              <relocations>
+                <relocation>
+                  <pattern>io.consenso</pattern>
+                  <shadedPattern>app.shaded.consenso</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.netty</pattern>
+                  <shadedPattern>app.shaded.io.netty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.protobuf</pattern>
+                  <shadedPattern>app.shaded.protobuf</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.fasterxml.jackson</pattern>
+                  <shadedPattern>app.shaded.jackson2</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>tools.jackson</pattern>
+                  <shadedPattern>app.shaded.jackson3</shadedPattern>
+                </relocation>
+              </relocations>
+              <filters>
+                <!-- The native library of RocksDB finds classes by name, so they are neither removed nor relocated. -->
+                <filter>
+                  <artifact>org.rocksdb:rocksdbjni</artifact>
+                  <includes>
+                    <include>org/rocksdb/**</include>
+                    <include>librocksdbjni-linux64.so</include>
+                    <include>librocksdbjni-linux-aarch64.so</include>
+                  </includes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <mainClass>app.Main</mainClass>
+                </transformer>
+              </transformers>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>

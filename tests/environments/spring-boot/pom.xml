@@ -1,0 +1,42 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.0</version>
+    <relativePath/>
+  </parent>
+  <groupId>app</groupId>
+  <artifactId>app</artifactId>
+  <version>1</version>
+  <description>The plain application as a fat jar. lab/check environments copies this folder over that project.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-spring-boot-starter</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson2</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson3</artifactId>
+      <version>${consenso.version}</version>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <finalName>app</finalName>
+    <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+</project>
