@@ -23,16 +23,14 @@ public final class Deadlines {
 
     private final SimulatedCluster<?> cluster;
     private final long allowedNanos;
-    private final Predicate<PeerId> isBlocked;
     private final List<Request> open = new ArrayList<>();
-    private final Map<PeerId, Long> hinderedAt = new HashMap<>();
+    private final Map<PeerId, Long> pausedAt = new HashMap<>();
 
     private record Request(PeerId peer, long operation, CompletableFuture<?> answer, long sentAt) {}
 
-    /** Creates the check. A deadline starts again after a pause and after a callback that has blocked. */
-    public Deadlines(SimulatedCluster<?> cluster, Duration requestTimeout, Predicate<PeerId> isBlocked) {
+    /** Creates the check. A deadline starts again after a pause of the process. */
+    public Deadlines(SimulatedCluster<?> cluster, Duration requestTimeout) {
         this.cluster = cluster;
-        this.isBlocked = isBlocked;
         allowedNanos = (long) (requestTimeout.toNanos() * DRIFT);
     }
 
@@ -44,12 +42,12 @@ public final class Deadlines {
         long now = cluster.simulation().now();
         open.removeIf(request -> request.answer().isDone());
         for (SimulatedNode node : cluster.simulation().nodes()) {
-            if (node.isPaused() || isBlocked.test(node.peer())) {
-                hinderedAt.put(node.peer(), now);
+            if (node.isPaused()) {
+                pausedAt.put(node.peer(), now);
             }
         }
         for (Request request : open) {
-            long due = Math.max(request.sentAt(), hinderedAt.getOrDefault(request.peer(), 0L)) + allowedNanos;
+            long due = Math.max(request.sentAt(), pausedAt.getOrDefault(request.peer(), 0L)) + allowedNanos;
             if (now > due + GRACE.toNanos()) {
                 return Optional.of("operation " + request.operation() + " on " + request.peer() + " is still open "
                         + Duration.ofNanos(now - request.sentAt()).toMillis() + " ms after it was sent");

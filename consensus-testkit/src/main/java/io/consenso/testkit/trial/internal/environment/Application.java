@@ -44,7 +44,6 @@ public final class Application {
     private final RandomGenerator threads;
     private final RandomGenerator scans;
     private final boolean runsOutOfThreads;
-    private final Map<PeerId, Integer> blocked = new HashMap<>();
     private final Map<String, Long> effects = new TreeMap<>();
     private boolean isCalm;
 
@@ -67,10 +66,6 @@ public final class Application {
 
     public boolean isCalm() {
         return isCalm;
-    }
-
-    public boolean isBlocking(PeerId peer) {
-        return blocked.getOrDefault(peer, 0) > 0;
     }
 
     public Map<String, Long> effects() {
@@ -135,13 +130,10 @@ public final class Application {
             return;
         }
         count(what);
-        blocked.merge(peer, 1, Integer::sum);
         try {
             simulation.node(peer).takes(Duration.ofMillis(1 + random.nextLong(BLOCK_MILLIS_MAX)));
         } catch (IllegalStateException e) {
             finding.accept(new AssertionError(what + " a lane of " + peer + " that must not block", e));
-        } finally {
-            blocked.merge(peer, -1, Integer::sum);
         }
     }
 

@@ -214,8 +214,9 @@ public final class Client {
         return follow(peer, invocation, cluster.call(peer, invocation));
     }
 
+    /** Sends the next requests of the workload to this replica in one batch. */
     @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
-    private void askTogether(PeerId peer, int count) {
+    public void askTogether(PeerId peer, int count) {
         List<Invocation> invocations =
                 Stream.generate(() -> invoke(peer, next())).limit(count).toList();
         List<CompletableFuture<Bytes>> answers = cluster.batch(peer, invocations);

@@ -38,7 +38,7 @@ public final class Clients {
         this.cluster = cluster;
         this.history = history;
         this.load = load;
-        deadlines = new Deadlines(cluster, environment.options().requestTimeout(), application::isBlocking);
+        deadlines = new Deadlines(cluster, environment.options().requestTimeout());
         Client.Sent sent = (peer, operation, answer) -> {
             if (!peer.equals(RemoteClient.ID)) {
                 application.sent(peer, answer);

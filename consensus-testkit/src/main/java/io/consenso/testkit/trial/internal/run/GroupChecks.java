@@ -164,6 +164,11 @@ final class GroupChecks<S extends ReplicatedState> {
         });
     }
 
+    /** A command succeeds on the replica that leads at that time. */
+    void servesOnItsLeader() {
+        serves("the leader answers no command", () -> clients.first().ask(awaitLeader(), false));
+    }
+
     void serves(PeerId peer) {
         serves(peer, false);
         serves(peer, true);

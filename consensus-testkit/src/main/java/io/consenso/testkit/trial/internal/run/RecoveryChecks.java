@@ -196,7 +196,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
     }
 
     /** Returns whether, in some group, the witness is needed for a majority and has an entry that the others lack. */
-    private boolean isWitnessAheadWithout(PeerId failed) {
+    boolean isWitnessAheadWithout(PeerId failed) {
         if (!plan.cluster().hasWitness() || environment.replicas() > 4) {
             return false;
         }

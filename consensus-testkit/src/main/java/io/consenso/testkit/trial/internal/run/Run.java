@@ -256,8 +256,22 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         new IdleChecks<>(plan, environment, nodes, groups).rests(feeds);
         budgets.requireIdle(first.timeToCatchUp());
         new DigestChecks<>(plan, nodes, first).run();
+        replacesLeadersThatCannotServe(recovery);
         closes();
         budgets.requireEmpty();
+    }
+
+    /** Needs a group that tolerates a failure, so it skips the runs that have corrupted a replica. */
+    private void replacesLeadersThatCannotServe(RecoveryChecks<S> recovery) {
+        if (environment.replicas() < 3 || cluster.peers().stream().anyMatch(first.group().divergences()::isCorrupted)) {
+            return;
+        }
+        // Another transport may bypass the simulated network.
+        if (plan.cluster().transport().isEmpty()) {
+            new IsolationChecks(nodes, first, recovery::isWitnessAheadWithout).run();
+        }
+        new HangChecks(nodes, first).run();
+        clientsStop();
     }
 
     private void start() {
