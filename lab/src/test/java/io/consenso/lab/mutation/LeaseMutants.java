@@ -64,7 +64,8 @@ final class LeaseMutants {
                 "paxos/LeaseGrant",
                 "durationNanos == 0 ? Long.MIN_VALUE : nowNanos + durationNanos;",
                 "Long.MIN_VALUE;",
-                "aRestartedVoterWaitsForTheEndOfTheLease"));
+                "aRestartedVoterWaitsForTheEndOfTheLease"),
+ mutant("election-during-an-earlier-lease", "A voter helps no other candidate while the lease of its leader lasts.", "paxos/LeaseGrant", "if (durationNanos > 0) {", "if (false) {", "noOtherLeaderCommitsUntilTheLastMomentOfTheLease"));
     }
 
     private static Mutant mutant(
