@@ -30,16 +30,25 @@ final class DefaultTrialMutantTest {
 
     @Test
     void findsARaftLeaderThatDoesNotWaitForTheOldLease() {
-        finds(named(RaftMutants.all(), "commit-during-an-earlier-lease"), TestedRaft.class, new DefaultTrialProbe.WithLeases());
+        finds(
+                named(RaftMutants.all(), "commit-during-an-earlier-lease"),
+                TestedRaft.class,
+                new DefaultTrialProbe.WithLeases());
     }
 
     @Test
     void findsAPaxosLeaderThatDoesNotWaitForTheOldLease() {
-        finds(named(PaxosMutants.all(), "election-during-an-earlier-lease"), TestedPaxos.class, new DefaultTrialProbe.WithLeases());
+        finds(
+                named(PaxosMutants.all(), "election-during-an-earlier-lease"),
+                TestedPaxos.class,
+                new DefaultTrialProbe.WithLeases());
     }
 
     private static Mutant named(List<Mutant> mutants, String name) {
-        return mutants.stream().filter(mutant -> mutant.name().equals(name)).findFirst().orElseThrow();
+        return mutants.stream()
+                .filter(mutant -> mutant.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void finds(Mutant mutant, Class<? extends TestedEngine<?>> engine, SeedProbe unchanged) {
@@ -49,7 +58,9 @@ final class DefaultTrialMutantTest {
             String finding = mutated.apply(question);
             if (!finding.isEmpty()) {
                 System.out.println(mutant.name() + ", " + spent + " seeds from " + FIRST_SEED + ": " + finding);
-                assertThat(unchanged.apply(question)).as("the same seed without the bug").isEmpty();
+                assertThat(unchanged.apply(question))
+                        .as("the same seed without the bug")
+                        .isEmpty();
                 return;
             }
         }

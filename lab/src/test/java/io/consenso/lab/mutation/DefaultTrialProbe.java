@@ -17,7 +17,9 @@ import io.consenso.testkit.trial.Workload;
 class DefaultTrialProbe extends SeedProbe {
     @Override
     final <M> void run(TestedEngine<M> engine, long seed) {
-        Trial.of(factory(engine instanceof TestedRaft), RegisterMachine::new).workload(Workload.registers(6)).runOnce(seed);
+        Trial.of(factory(engine instanceof TestedRaft), RegisterMachine::new)
+                .workload(Workload.registers(6))
+                .runOnce(seed);
     }
 
     EngineFactory<?> factory(boolean isRaft) {
@@ -31,7 +33,9 @@ class DefaultTrialProbe extends SeedProbe {
 
         @Override
         EngineFactory<?> factory(boolean isRaft) {
-            return isRaft ? Raft.engine(RaftOptions.builder().leaseReads(DRIFT).build()) : Paxos.engine(PaxosOptions.builder().leaseReads(DRIFT).build());
+            return isRaft
+                    ? Raft.engine(RaftOptions.builder().leaseReads(DRIFT).build())
+                    : Paxos.engine(PaxosOptions.builder().leaseReads(DRIFT).build());
         }
     }
 }

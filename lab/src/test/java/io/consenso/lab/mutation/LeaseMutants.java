@@ -58,14 +58,21 @@ final class LeaseMutants {
     }
 
     static List<Mutant> ofPaxos() {
-        return List.of(mutant(
-                "restarted-voter-forgets-the-lease",
-                "A replica that has just started helps no candidate for the duration of a lease.",
-                "paxos/LeaseGrant",
-                "durationNanos == 0 ? Long.MIN_VALUE : nowNanos + durationNanos;",
-                "Long.MIN_VALUE;",
-                "aRestartedVoterWaitsForTheEndOfTheLease"),
- mutant("election-during-an-earlier-lease", "A voter helps no other candidate while the lease of its leader lasts.", "paxos/LeaseGrant", "if (durationNanos > 0) {", "if (false) {", "noOtherLeaderCommitsUntilTheLastMomentOfTheLease"));
+        return List.of(
+                mutant(
+                        "restarted-voter-forgets-the-lease",
+                        "A replica that has just started helps no candidate for the duration of a lease.",
+                        "paxos/LeaseGrant",
+                        "durationNanos == 0 ? Long.MIN_VALUE : nowNanos + durationNanos;",
+                        "Long.MIN_VALUE;",
+                        "aRestartedVoterWaitsForTheEndOfTheLease"),
+                mutant(
+                        "election-during-an-earlier-lease",
+                        "A voter helps no other candidate while the lease of its leader lasts.",
+                        "paxos/LeaseGrant",
+                        "if (durationNanos > 0) {",
+                        "if (false) {",
+                        "noOtherLeaderCommitsUntilTheLastMomentOfTheLease"));
     }
 
     private static Mutant mutant(
