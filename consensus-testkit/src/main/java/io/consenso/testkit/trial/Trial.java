@@ -72,7 +72,8 @@ import java.util.stream.Stream;
  *       hold after every event, and all replicas apply the same commands with the same replies.
  *   <li>Recovery. All faults end. A leader is elected within ten election timeouts, and each replica answers a command
  *       and a query, also after the leader crashes and while frames are lost. All replicas reach the same state.
- *   <li>Rest. There are no elections and few messages. Then all replicas close, and every future completes.
+ *   <li>Rest. There are no elections and few messages. Then the leader is isolated, and in some runs {@code apply} or a
+ *       callback hangs. The other replicas go on. Finally all replicas close, and every future completes.
  *   <li>Check of the history. It is linearizable; no acknowledged command was lost or applied twice, and no refused
  *       command was applied.
  * </ol>

@@ -6,7 +6,7 @@
  * <p>Each run checks these bounds. Those on cost are no promises.
  *
  * <ul>
- *   <li>Every request completes within its timeout plus 300 ms.
+ *   <li>Every request completes within its timeout plus 300 ms, also while {@code apply} or a callback blocks.
  *   <li>There are at most 5 elections, and one more for each fault.
  *   <li>A replica installs at most 6 snapshots to catch up. It rarely requests a piece again within a round trip.
  *   <li>The log has at most 1.5 bytes for each byte of the commands. Commands may be logged once more if their session
@@ -18,13 +18,18 @@
  *       timeouts.
  *   <li>In runs with small limits and in some others, the disk of the leader hangs for 30 election timeouts. After 10
  *       of them, the other replicas answer requests.
+ *   <li>An isolated leader steps down within about 20 election timeouts. It answers no query after its successor has
+ *       acknowledged a command.
+ *   <li>While {@code apply} or a callback hangs on one replica, the leader, the other replicas and the remote client
+ *       get answers again within about two minutes. If {@code apply} hangs on all, there is at most one election, or
+ *       one for each replica in the passive style.
  * </ul>
  *
  * <p>The checks are relaxed in these ways:
  *
  * <ul>
  *   <li>During the faults, a request may fail. It must only end by its deadline with a true outcome. The deadline
- *       starts again after a pause of the process or a callback that blocks.
+ *       starts again after a pause of the process.
  *   <li>Time limits grow by the time to transfer and restore a snapshot, by the last late frame of {@code replay}, and
  *       by the slowdown of timers when several groups run.
  *   <li>A snapshot of 20 pieces or more is fetched without loss.

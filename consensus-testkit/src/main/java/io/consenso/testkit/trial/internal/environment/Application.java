@@ -12,7 +12,6 @@ import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

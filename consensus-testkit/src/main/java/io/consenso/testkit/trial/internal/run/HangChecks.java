@@ -20,8 +20,11 @@ import java.util.random.RandomGenerator;
  * replica. All replicas get requests meanwhile, so {@link GroupChecks#watchDeadlines} also tests those that hang.
  */
 final class HangChecks {
-    /** The time in which a group must notice that a replica hangs. */
-    private static final Duration DETECTION = Duration.ofSeconds(12);
+    /** Enough for a group to notice that a replica hangs, and for most requests to reach their deadlines. */
+    private static final Duration DETECTION = Duration.ofSeconds(8);
+
+    /** A hand-over takes seconds, but each one during the random faults may have doubled that time. */
+    private static final Duration HAND_OVER_MAX = Duration.ofMinutes(2);
 
     private static final Duration FOREVER = Duration.ofDays(1);
     private static final int PAUSE_MILLIS_MAX = 4_000;
@@ -56,6 +59,7 @@ final class HangChecks {
             case 1 -> allHang(leader);
             default -> leaderHangs(leader);
         }
+        group.settlesAt(nodes.simulation().now());
         released.complete(true);
         cluster.nodes().forEach(node -> node.workTakes(Work.APPLY, Duration.ZERO));
         group.serves();
@@ -71,7 +75,9 @@ final class HangChecks {
 
     /** The leader restarts, so the replica that hangs has a chance to be elected. */
     private void followerHangs(PeerId leader) {
-        List<PeerId> followers = cluster.peersWithData().stream().filter(peer -> !peer.equals(leader)).toList();
+        List<PeerId> followers = cluster.peersWithData().stream()
+                .filter(peer -> !peer.equals(leader))
+                .toList();
         PeerId follower = followers.get(random.nextInt(followers.size()));
         if (hang(follower)) {
             passUnderLoad(DETECTION);
@@ -98,13 +104,16 @@ final class HangChecks {
 
     /** Only a leader that applies commands fires timers and answers remote clients. */
     private void servesWithout(PeerId hanging) {
+        group.settlesAt(nodes.simulation().now() + HAND_OVER_MAX.toNanos());
         try {
             group.servesOnItsLeader();
             group.servesWithout(hanging);
             group.servesRemotely();
         } catch (AssertionError e) {
             throw new AssertionError(
-                    "while " + (isCallbackBlocked ? "a callback" : "apply") + " hangs on " + hanging + ", " + e.getMessage(), e);
+                    "while " + (isCallbackBlocked ? "a callback" : "apply") + " hangs on " + hanging + ", "
+                            + e.getMessage(),
+                    e);
         }
     }
 

@@ -56,7 +56,11 @@ final class IsolationChecks {
         if (hasSuccessor(old)) {
             answersNoStaleQuery(old, cluster.leader().orElseThrow());
         }
-if (ENGINES_THAT_STEP_DOWN.contains(cluster.status(old).engine())) { await(() -> cluster.status(old).role() != Role.LEADER, "the isolated leader " + old + " does not step down"); }
+        if (ENGINES_THAT_STEP_DOWN.contains(cluster.status(old).engine())) {
+            await(
+                    () -> cluster.status(old).role() != Role.LEADER,
+                    "the isolated leader " + old + " does not step down");
+        }
         if (!isNeeded.test(old)) {
             group.servesWithout(old);
             group.servesRemotely();
@@ -103,7 +107,8 @@ if (ENGINES_THAT_STEP_DOWN.contains(cluster.status(old).engine())) { await(() ->
         for (CompletableFuture<Bytes> query : List.of(client.ask(old, true), client.ask(old, true))) {
             group.require(
                     !succeeds(query),
-                    "stale read: the isolated leader " + old + " answers after " + successor + " has acknowledged a command");
+                    "stale read: the isolated leader " + old + " answers after " + successor
+                            + " has acknowledged a command");
         }
     }
 

@@ -263,7 +263,8 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     /** Needs a group that tolerates a failure, so it skips the runs that have corrupted a replica. */
     private void replacesLeadersThatCannotServe(RecoveryChecks<S> recovery) {
-        if (environment.replicas() < 3 || cluster.peers().stream().anyMatch(first.group().divergences()::isCorrupted)) {
+        if (environment.replicas() < 3
+                || cluster.peers().stream().anyMatch(first.group().divergences()::isCorrupted)) {
             return;
         }
         // Another transport may bypass the simulated network.
