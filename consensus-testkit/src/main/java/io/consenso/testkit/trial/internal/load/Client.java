@@ -225,6 +225,17 @@ public final class Client {
         }
     }
 
+    /** Sends the next request in a batch that blocks until the request has ended, but at most for this time. */
+    public CompletableFuture<Bytes> askAndBlockBatch(PeerId peer, Duration limit) {
+        Invocation invocation = invoke(peer, next());
+        Function<Replica, CompletableFuture<Bytes>> blocking = replica -> {
+            CompletableFuture<Bytes> answer = invocation.apply(replica);
+            cluster.node(peer).host().await(answer, limit.toNanos());
+            return answer;
+        };
+        return follow(peer, invocation, cluster.batch(peer, List.of(blocking)).get(0));
+    }
+
     /** A request in the history, which can be submitted on a replica. */
     private record Invocation(long operation, long traced, Workload.Request request)
             implements Function<Replica, CompletableFuture<Bytes>> {

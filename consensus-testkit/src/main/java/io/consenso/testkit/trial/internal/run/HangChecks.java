@@ -18,6 +18,7 @@ import java.util.random.RandomGenerator;
 /**
  * Lets code of the application hang in half of the runs, until the group has shown that it goes on without that
  * replica. All replicas get requests meanwhile, so {@link GroupChecks#watchDeadlines} also tests those that hang.
+ * In the other runs, only a batch blocks.
  */
 final class HangChecks {
     /** Enough for a group to notice that a replica hangs, and for most requests to reach their deadlines. */
@@ -30,6 +31,7 @@ final class HangChecks {
     private static final int PAUSE_MILLIS_MAX = 4_000;
     private static final int BATCH_MAX = 3;
     private static final int ATTEMPTS_MAX = 5;
+    private static final int TIMEOUTS_TO_SLEEP = 5;
 
     private final Nodes nodes;
     private final Verdict verdict;
@@ -51,6 +53,7 @@ final class HangChecks {
 
     void run() {
         if (random.nextBoolean()) {
+            batchBlocks();
             return;
         }
         PeerId leader = group.awaitLeader();
@@ -64,6 +67,15 @@ final class HangChecks {
         cluster.nodes().forEach(node -> node.workTakes(Work.APPLY, Duration.ZERO));
         group.serves();
         cluster.awaitConverged(group.timeToCatchUp());
+    }
+
+    /** A batch waits for its own request, after a pause in which some groups fall asleep. */
+    private void batchBlocks() {
+        verdict.pass(group.timeouts(TIMEOUTS_TO_SLEEP));
+        List<PeerId> peers = cluster.peersWithData();
+        var answer = client.askAndBlockBatch(peers.get(random.nextInt(peers.size())), FOREVER);
+        // The check of the deadlines ends this wait if the request does not.
+        verdict.passUntil(answer::isDone, FOREVER);
     }
 
     private void leaderHangs(PeerId leader) {
