@@ -8,7 +8,9 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.internal.codec.DownConversion;
 import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -53,7 +55,7 @@ final class Commands {
 
     /** A command without a reply. */
     private final class Pending extends Request<Bytes> {
-        private final Bytes command;
+        private Bytes command;
         private final int version;
 
         /** From {@link VersionCheck#nextNumber}. */
@@ -191,6 +193,9 @@ final class Commands {
             if (!versions.allows(next.version)) {
                 next.fail(versions.refusal(next.version));
             } else if (next.bytes <= session.getCommandBytesMax()) {
+                if (needsConversion(next)) {
+                    next.command = DownConversion.convert(next.command);
+                }
                 sent.add(next);
             } else {
                 next.fail(new ConsensusException.TooLarge("a command of " + next.bytes + " bytes, at most "
@@ -205,7 +210,11 @@ final class Commands {
 
     /** Later commands wait behind such a one, so that they keep their order. */
     private boolean awaitsVersion(Pending command) {
-        return !versions.allows(command.version) && !versions.isAnswered(command.number);
+        return (!versions.allows(command.version) || needsConversion(command)) && !versions.isAnswered(command.number);
+    }
+
+    private boolean needsConversion(Pending pending) {
+        return DownConversion.changes(pending.command) && !routes.hasFormat(Format.LOSSLESS_JSON);
     }
 
     /** Asks for late results instead of repeating the commands, so that a slow group does not log them twice. */

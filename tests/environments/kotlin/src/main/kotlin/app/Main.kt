@@ -59,11 +59,11 @@ private fun checkRestart(group: Group) {
     group.start { members -> members.forEach { member -> VALUES.forEach { expect(it, member.query(it).get()) } } }
 }
 
-/** Version 4 of the library stores the defaults in place of empty fields. Such a row keeps its key and its meaning. */
+/** Version 4 of the library gets the defaults in place of empty fields. Such a row keeps its meaning. */
 private fun checkUpgrade(group: Group) {
     group.start(library = 4) { (member) -> expect(Pay(1000), member.propose(FREE).get()) }
     group.start { (member) ->
-        expect(Pay(1000), member.query(FREE).get())
+        expect(Pay(1000), member.query(Pay(1000)).get())
         expect(FREE, member.propose(FREE).get())
         expect(FREE, member.query(FREE).get())
     }

@@ -3,6 +3,7 @@
 package io.consenso.internal.codec;
 
 import io.consenso.spi.Surroundings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the codecs for JSON behave as in version 4 of the library: they omit every empty field, and decode a singleton as
@@ -10,59 +11,41 @@ import io.consenso.spi.Surroundings;
  * log. The mode belongs to a thread, because groups share codecs and applications call them directly.
  */
 public final class LegacyEncoding {
-    private static final ThreadLocal<Boolean> IS_ACTIVE = new ThreadLocal<>();
-    private static final ThreadLocal<Boolean> IS_LOOKUP = new ThreadLocal<>();
+    private enum Mode {
+        STORES,
+        COMPARES
+    }
 
-    private static volatile boolean hasDiffered;
+    /** Holds no class of the library while it is off, because threads may outlive its class loader. */
+    private static final ThreadLocal<@Nullable Mode> MODE = new ThreadLocal<>();
 
     private LegacyEncoding() {}
 
     public static boolean isActive() {
-        return Boolean.TRUE.equals(IS_ACTIVE.get());
+        return MODE.get() != null;
     }
 
-    /** Runs the code, with the legacy encoding if the condition holds. */
-    public static <T, E extends Exception> T callIf(boolean condition, Surroundings.Call<T, E> code) throws E {
-        if (!condition || isActive()) {
-            return code.call();
-        }
-        IS_ACTIVE.set(true);
+    public static boolean isOnlyCompared() {
+        return MODE.get() == Mode.COMPARES;
+    }
+
+    /** Runs code with the legacy encoding. The codecs warn of values that it changes. */
+    public static <T, E extends Exception> T call(Surroundings.Call<T, E> code) throws E {
+        return callIn(Mode.STORES, code);
+    }
+
+    /** Runs code whose bytes are only compared with those of older builds, so that no value is lost. */
+    public static <T, E extends Exception> T callToCompare(Surroundings.Call<T, E> code) throws E {
+        return callIn(Mode.COMPARES, code);
+    }
+
+    private static <T, E extends Exception> T callIn(Mode mode, Surroundings.Call<T, E> code) throws E {
+        Mode before = MODE.get();
+        MODE.set(mode);
         try {
             return code.call();
         } finally {
-            IS_ACTIVE.set(false);
+            MODE.set(before);
         }
-    }
-
-    /** Like {@link #callIf}, for code without a result. */
-    public static <E extends Exception> void runIf(boolean condition, Surroundings.Action<E> code) throws E {
-        var unused = callIf(condition, () -> {
-            code.run();
-            return true;
-        });
-    }
-
-    /** Runs code that only looks for what the legacy encoding has stored, and so loses no value. */
-    public static <T> T lookUp(Surroundings.Call<T, RuntimeException> code) {
-        IS_LOOKUP.set(true);
-        try {
-            return callIf(true, code);
-        } finally {
-            IS_LOOKUP.set(false);
-        }
-    }
-
-    public static boolean isLookup() {
-        return Boolean.TRUE.equals(IS_LOOKUP.get());
-    }
-
-    /** A codec calls this before it returns other bytes than those of the legacy encoding. */
-    public static void markDifference() {
-        hasDiffered = true;
-    }
-
-    /** Returns false if every value so far has had the same bytes in both encodings. */
-    public static boolean hasDiffered() {
-        return hasDiffered;
     }
 }

@@ -9,20 +9,21 @@ import io.consenso.Codec;
 import io.consenso.CodecException;
 import io.consenso.ForeignText;
 import io.consenso.internal.codec.DescribedCodec;
+import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.internal.codec.StoredType;
-import io.consenso.internal.json.EmptyFields.Field;
-import java.io.IOException;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,29 +46,41 @@ public final class JsonCodec<T> implements Codec<T>, DescribedCodec {
     private final Class<?> type;
     private final List<StoredType> types;
     private final Set<Class<?>> plainRecords;
-    private final Writer<T> writer;
+    private final Function<EmptyFields, Conversion<List<T>, String>> writers;
+    private final Conversion<List<T>, String> withoutEmptyFields;
     private final Conversion<String, T> reader;
     private final AtomicInteger samples = new AtomicInteger();
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
-    /** Writes a value as the only element of a list, because Jackson ignores the type arguments of a root. */
-    @FunctionalInterface
-    public interface Writer<T> {
-        String write(List<T> value, EmptyFields empty) throws IOException;
+    /** Whether a field was ever omitted outside the plain records. Until then, no value can need an empty field. */
+    private volatile boolean mayHaveDefaults;
+
+    /** A field of a class. The order can affect the bytes, because one default may depend on another. */
+    private record Field(String name, String owner) {
+        static final Comparator<Field> ORDER = Comparator.comparing(Field::name).thenComparing(Field::owner);
     }
 
-    /** Takes the result of {@link TypeCheck#check} as {@code plainRecords}. */
+    /**
+     * Takes the result of {@link TypeCheck#check} as {@code plainRecords}. A writer gets the value as the only element of a
+     * list, because Jackson ignores the type arguments of a root.
+     */
     public JsonCodec(
             Class<?> type,
             List<StoredType> types,
             Set<Class<?>> plainRecords,
-            Writer<T> writer,
+            Function<EmptyFields, Conversion<List<T>, String>> writers,
             Conversion<String, T> reader) {
         this.type = type;
         this.types = types;
         this.plainRecords = plainRecords;
-        this.writer = writer;
+        this.writers = writers;
         this.reader = reader;
+        withoutEmptyFields = writers.apply((owner, name) -> {
+            if (!mayHaveDefaults && !plainRecords.contains(owner)) {
+                mayHaveDefaults = true;
+            }
+            return false;
+        });
     }
 
     @Override
@@ -86,15 +99,13 @@ public final class JsonCodec<T> implements Codec<T>, DescribedCodec {
             throw new CodecException("the value is no " + type.getName());
         }
         try {
-            var empty = new EmptyFields(plainRecords, Set.of());
-            String text = write(value, empty);
+            String text = write(value, withoutEmptyFields);
             // Jackson writes these for a @JsonValue, but may not read them there.
             if (text.equals("null") || text.contains("\"NaN\"") || text.contains("Infinity\"")) {
                 read(text);
             }
-            List<Field> omitted = empty.found();
-            boolean isChecked = (!omitted.isEmpty() || takeSample()) && !LegacyEncoding.isLookup();
-            return Bytes.ofUtf8(isChecked && !comesBack(text, text) ? withNeededFields(value, text, omitted) : text);
+            boolean isChecked = (mayHaveDefaults || takeSample()) && !LegacyEncoding.isOnlyCompared();
+            return isChecked && !text.equals(afterDecoding(text)) ? withNeededFields(value, text) : Bytes.ofUtf8(text);
         } catch (Exception | AssertionError e) {
             throw failure(e);
         }
@@ -105,49 +116,65 @@ public final class JsonCodec<T> implements Codec<T>, DescribedCodec {
     }
 
     /** Adds as few fields as possible, so that a field of a later build changes no bytes while it is empty. */
-    private String withNeededFields(T value, String shortest, List<Field> omitted) throws IOException {
-        Set<Field> kept = new HashSet<>(omitted);
-        if (omitted.isEmpty() || !comesBack(write(value, kept), shortest)) {
+    private Bytes withNeededFields(T value, String shortest) throws Exception {
+        Set<Field> kept = new TreeSet<>(Field.ORDER);
+        String text = write(value, writers.apply((owner, name) -> {
+            boolean mayHaveDefault = !plainRecords.contains(owner);
+            if (mayHaveDefault) {
+                kept.add(new Field(name, owner.getName()));
+            }
+            return mayHaveDefault;
+        }));
+        Bytes legacy = Bytes.ofUtf8(shortest);
+        String best = afterDecoding(text);
+        if (!shortest.equals(best)) {
             // A refusal would change the outcomes of an application that has always run this way.
             warn(
                     "a constructor, a getter or a serializer changes or refuses it. Let them keep the stored fields as they are");
-            return shortest;
-        } else if (LegacyEncoding.isActive()) {
-            warn("a default replaces an empty field. This ends when the group has version 5 of the library");
-            return shortest;
+            // Empty fields can still save the other parts, unless the result differs each time.
+            if (best == null || best.equals(afterDecoding(shortest)) || !best.equals(afterDecoding(text))) {
+                return legacy;
+            }
         }
-        for (Field field : omitted) {
+        if (LegacyEncoding.isActive()) {
+            warn("a default replaces an empty field. This ends when the group has version 5 of the library");
+            return legacy;
+        }
+        var withKept = writers.apply((owner, name) -> kept.contains(new Field(name, owner.getName())));
+        for (Field field : List.copyOf(kept)) {
             kept.remove(field);
-            if (kept.isEmpty() || !comesBack(write(value, kept), shortest)) {
+            if (kept.isEmpty() || !Objects.equals(best, afterDecoding(write(value, withKept)))) {
                 kept.add(field);
             }
         }
-        LegacyEncoding.markDifference();
-        return write(value, kept);
+        Bytes encoded = Bytes.ofUtf8(write(value, withKept));
+        if (legacy.length() < encoded.length()) {
+            DownConversion.register(encoded, legacy);
+        }
+        return encoded;
     }
 
-    /** Compares the texts without empty fields, because a class may lack {@code equals}, or compare only an id. */
-    private boolean comesBack(String text, String shortest) {
+    /**
+     * Returns the decoded value as a text without empty fields, or null if decoding fails. Texts are compared because a
+     * class may lack {@code equals}, or compare only an id.
+     */
+    private @Nullable String afterDecoding(String text) {
         try {
-            return write(read(text), Set.of()).equals(shortest);
+            return write(read(text), withoutEmptyFields);
         } catch (Throwable thrown) {
-            // A deserializer may be a stub that throws an Error. But the bytes must not depend on the resources of this
-            // JVM.
+            // A deserializer may be a stub that throws an Error.
+            // But the bytes must not depend on the resources of this JVM.
             Throwable cause = thrown instanceof Error ? thrown : thrown.getCause();
             if (cause instanceof Error error
                     && (error instanceof VirtualMachineError || error instanceof LinkageError)) {
                 throw error;
             }
-            return false;
+            return null;
         }
     }
 
-    private String write(T value, Set<Field> kept) throws IOException {
-        return write(value, new EmptyFields(plainRecords, kept));
-    }
-
-    private String write(T value, EmptyFields empty) throws IOException {
-        return CanonicalJson.ofOnlyElement(writer.write(List.of(value), empty));
+    private String write(T value, Conversion<List<T>, String> writer) throws Exception {
+        return CanonicalJson.ofOnlyElement(writer.apply(List.of(value)));
     }
 
     private void warn(String reason) {

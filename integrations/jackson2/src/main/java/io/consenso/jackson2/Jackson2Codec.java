@@ -90,7 +90,7 @@ public final class Jackson2Codec {
                 type.getRawClass(),
                 TypeDescription.of(model, type),
                 plainRecords,
-                (value, empty) -> writer.withAttribute(EmptyFields.class, empty).writeValueAsString(value),
+                empty -> writer.withAttribute(EmptyFields.class, empty)::writeValueAsString,
                 reader(mapper, type));
     }
 

@@ -85,7 +85,7 @@ public final class Jackson3Codec {
                 type.getRawClass(),
                 TypeDescription.of(model, type),
                 plainRecords,
-                (value, empty) -> writer.withAttribute(EmptyFields.class, empty).writeValueAsString(value),
+                empty -> writer.withAttribute(EmptyFields.class, empty)::writeValueAsString,
                 reader::readValue);
     }
 }

@@ -241,6 +241,7 @@ public final class ClientServer implements Transport.Receiver {
                 .setForwards(true)
                 .setKnowsLeader(progress.leader().isPresent())
                 .setApplicationVersion(replica.version().application())
+                .setLibraryVersion(replica.version().library())
                 .setNoSpace(replica.spaceRefusal().orElse(""))
                 .setReady(replica.health().isReady())
                 .setHasState(progress.role() != Role.WITNESS

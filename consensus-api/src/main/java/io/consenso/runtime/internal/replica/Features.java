@@ -37,6 +37,7 @@ import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.timer.GroupTimers;
+import io.consenso.runtime.internal.version.GroupEncoding;
 import io.consenso.runtime.internal.version.InitialVersion;
 import io.consenso.runtime.internal.version.OldestVersion;
 import io.consenso.runtime.internal.version.VersionAgreement;
@@ -100,7 +101,14 @@ final class Features {
             // Each part sees what the earlier ones have made of an entry or a version.
             loop.apply()
                     .register(List.of(
-                            oldest, outcomes, effects, effects.consumers(), migrations, check, snapshots.capture()));
+                            new GroupEncoding(loop),
+                            oldest,
+                            outcomes,
+                            effects,
+                            effects.consumers(),
+                            migrations,
+                            check,
+                            snapshots.capture()));
             snapshots.restoreAtStart(newest);
 
             bootstrap = new Bootstrap(loop);

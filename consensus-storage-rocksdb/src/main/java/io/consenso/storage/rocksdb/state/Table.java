@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.internal.codec.DecodingFailures;
+import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.rows.DepthSafeCodec;
@@ -215,10 +216,11 @@ public final class Table<K, V> {
     /** Returns the bytes under which the row of a key is stored. A row from the {@link LegacyEncoding} stays where it is. */
     byte[] storedKey(K key, Indexes.Rows rows) {
         byte[] encoded = encodeKey(key);
-        if (fields != null || !LegacyEncoding.hasDiffered()) {
+        if (fields != null || !DownConversion.isUsed()) {
             return encoded;
         }
-        byte[] legacy = LegacyEncoding.lookUp(() -> encodeKey(key));
+        // The codec of the keys may wrap one for JSON, so it must run again.
+        byte[] legacy = LegacyEncoding.callToCompare(() -> encodeKey(key));
         return Arrays.equals(legacy, encoded) || rows.get(name, legacy) == null ? encoded : legacy;
     }
 

@@ -356,6 +356,14 @@ abstract class JsonContract extends CodecContract {
         assertThat(lines.list).singleElement().asString().contains("Doubled does not come back");
     }
 
+    record Invoice(Doubled copies, Payment payment) {}
+
+    @Test
+    void aLossyPartDoesNotLetDefaultsIntoTheOtherParts() {
+        assertThat(codec(Invoice.class).encode(new Invoice(new Doubled(1), Payment.FREE)))
+                .isEqualTo(json("{'copies':{'count':2},'payment':{'fee':0}}"));
+    }
+
     static final class Blocked {
         static final Blocked INSTANCE = new Blocked();
 
@@ -370,10 +378,11 @@ abstract class JsonContract extends CodecContract {
 
     @Test
     void theLegacyEncodingRepeatsTheOutcomesOfOlderBuilds() {
-        LegacyEncoding.runIf(true, () -> {
-            assertThat(codec(Payment.class).encode(Payment.FREE)).isEqualTo(json("{}"));
-            assertThat(codec(Blocked.class).decode(json("{}"))).isNotSameAs(Blocked.INSTANCE);
-        });
+        Bytes free = LegacyEncoding.call(() -> codec(Payment.class).encode(Payment.FREE));
+        Blocked copy = LegacyEncoding.call(() -> codec(Blocked.class).decode(json("{}")));
+
+        assertThat(free).isEqualTo(json("{}"));
+        assertThat(copy).isNotSameAs(Blocked.INSTANCE);
     }
 
     record Ranking(SortedSet<String> names, SortedMap<String, Long> scores, Queue<String> waiting) {}

@@ -262,9 +262,6 @@ final class Applier {
         SupportedVersion.require(to, context.version());
         Version before = version;
         version = before.union(to);
-        if (machine instanceof SurroundedState<?> state) {
-            state.setLegacyEncoding(!Format.LOSSLESS_JSON.isPartOf(version));
-        }
 
         if (version.library() > before.library()) {
             LOG.info(

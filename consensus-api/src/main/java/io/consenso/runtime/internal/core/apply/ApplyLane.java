@@ -425,6 +425,13 @@ public final class ApplyLane {
         return tasks.new FeatureLane();
     }
 
+    /** Sets or removes the only interceptor. Call it on this lane, or before the start. */
+    public void intercept(@Nullable CallInterceptor interceptor) {
+        if (replication.state() instanceof SurroundedState<?> state) {
+            state.intercept(interceptor);
+        }
+    }
+
     public MachineCalls calls() {
         return applier.calls();
     }

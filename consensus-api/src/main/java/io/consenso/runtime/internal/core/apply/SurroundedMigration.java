@@ -25,12 +25,12 @@ record SurroundedMigration(MigratingState state, SurroundedState<?> owner) imple
 
     @Override
     public Part planPart(int version, int rowsMax) {
-        return owner.callAsGroup(() -> state.planPart(version, rowsMax));
+        return owner.call(() -> state.planPart(version, rowsMax));
     }
 
     @Override
     public boolean checkProgress(int version) {
-        return owner.callAsGroup(() -> state.checkProgress(version));
+        return owner.call(() -> state.checkProgress(version));
     }
 
     @Override

@@ -14,7 +14,6 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
 import io.consenso.internal.calls.Leases;
-import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.RowOffers;
@@ -28,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes each call of an application's state in the {@link Surroundings} of the thread that has created this object.
@@ -44,7 +44,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<MetricSource> metrics;
     private final Optional<Leases> leases;
     private volatile Optional<ReservedRows> reserved = Optional.empty();
-    private volatile boolean hasLegacyEncoding = true;
+    private volatile @Nullable CallInterceptor interceptor;
     private long changes;
 
     private SurroundedState(S state) {
@@ -70,10 +70,15 @@ abstract class SurroundedState<S extends ReplicatedState> {
                 .findFirst();
     }
 
+    final void intercept(@Nullable CallInterceptor next) {
+        interceptor = next;
+    }
+
     /** Calls the state for the log. An exception can be an error of the disk, which must not become an outcome. */
     final <T> T call(Surroundings.Call<T, RuntimeException> code) {
         try {
-            return read(code);
+            CallInterceptor outer = interceptor;
+            return outer == null ? read(code) : outer.around(() -> read(code));
         } catch (Exception e) {
             disk.ifPresent(files -> files.requireNoErrorBehind(e));
             throw e;
@@ -96,16 +101,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     final <T> T change(Surroundings.Call<T, RuntimeException> code) {
         changes++;
-        return callAsGroup(code);
-    }
-
-    /** Calls the state with the encoding of the group's version, for a result that must fit those of other members. */
-    final <T> T callAsGroup(Surroundings.Call<T, RuntimeException> code) {
-        return hasLegacyEncoding ? LegacyEncoding.callIf(true, () -> call(code)) : call(code);
-    }
-
-    final void setLegacyEncoding(boolean isLegacy) {
-        hasLegacyEncoding = isLegacy;
+        return call(code);
     }
 
     final void run(Surroundings.Action<RuntimeException> code) {
@@ -123,8 +119,12 @@ abstract class SurroundedState<S extends ReplicatedState> {
     public void versionRaised(int version) {
         changes++;
         try {
-            LegacyEncoding.runIf(
-                    hasLegacyEncoding, () -> surroundings.runKeepingInterrupt(() -> state.versionRaised(version)));
+            Surroundings.Call<Boolean, RuntimeException> raise = () -> {
+                surroundings.runKeepingInterrupt(() -> state.versionRaised(version));
+                return true;
+            };
+            CallInterceptor outer = interceptor;
+            var unused = outer == null ? raise.call() : outer.around(raise);
         } catch (Exception e) {
             disk.ifPresent(files -> files.requireNoErrorBehind(e));
             throw e;
@@ -142,13 +142,11 @@ abstract class SurroundedState<S extends ReplicatedState> {
     }
 
     public ReplicatedState.Snapshot snapshot() {
-        // Members compare the digests of their snapshots.
-        boolean isLegacy = hasLegacyEncoding;
-        ReplicatedState.Snapshot captured = LegacyEncoding.callIf(isLegacy, () -> surroundings.call(state::snapshot));
+        ReplicatedState.Snapshot captured = surroundings.call(state::snapshot);
         return new ReplicatedState.Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
-                LegacyEncoding.runIf(isLegacy, () -> surroundings.run(() -> captured.writeTo(out)));
+                surroundings.run(() -> captured.writeTo(out));
             }
 
             @Override

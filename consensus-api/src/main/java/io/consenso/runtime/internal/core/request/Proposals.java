@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ public final class Proposals {
     /** The distance from {@code head} to {@code tail}, for threads that must not take the lock. */
     private final AtomicInteger count = new AtomicInteger();
 
+    private @Nullable UnaryOperator<Bytes> conversion;
     private Pending[] ring = new Pending[64];
 
     /** Whether a command was added since {@link #isIdle} last returned true. Spares most replicas the lock. */
@@ -332,9 +334,14 @@ public final class Proposals {
             Pending pending = ring[slot(sequence)];
             pending.sendings++;
             sentBytes += pending.command.length();
-            writer.add(pending.command);
+            writer.add(conversion == null ? pending.command : conversion.apply(pending.command));
         }
         return Optional.of(CommandBlock.of(session, head, first, attempt, writer.finish()));
+    }
+
+    /** Sets or removes a function that converts each command when it is sent. Its result must not be longer. */
+    public synchronized void convertWith(@Nullable UnaryOperator<Bytes> next) {
+        conversion = next;
     }
 
     /** Returns a block without commands, which reports the lowest sequence number that this replica still waits for. */
