@@ -18,6 +18,7 @@ import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,16 +113,24 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     protected void beforeProposals(long nowNanos) {
         boolean knowsVersion = apply.hasAppliedInheritedLog();
         boolean isUrgent = loop.isLeader() && identity.isUrgent(apply.identity());
+        boolean precedesCommands = isUrgent || (loop.isLeader() && lacksFirstVersion());
         isUpToDate = loop.mayPropose()
                 && knowsVersion
-                && (isUrgent || initial.isWaiting() || !isChangingMembers.getAsBoolean());
-        newHistory.set(isUrgent && !isUpToDate);
+                && (precedesCommands || initial.isWaiting() || !isChangingMembers.getAsBoolean());
+        newHistory.set(precedesCommands && !isUpToDate);
         if (!requests.isEmpty()) {
             requests.advance(ownObstacle(), nowNanos);
         }
         if (isUpToDate) {
             proposeIfDue(isUrgent ? requests.approved().union(WITH_IDENTITY) : requests.approved());
         }
+    }
+
+    /** The version of a new group must precede its first session, or the first commands would get the legacy encoding. */
+    private boolean lacksFirstVersion() {
+        return apply.version().equals(Version.FIRST)
+                && Format.LOSSLESS_JSON.isPartOf(loop.context().version())
+                && initial.isEmpty();
     }
 
     private Optional<String> ownObstacle() {
