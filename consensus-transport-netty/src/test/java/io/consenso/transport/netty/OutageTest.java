@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
 import io.consenso.transport.netty.internal.thread.EventLoops;
+import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -113,7 +114,10 @@ class OutageTest {
     private void startWithScarceFiles(PeerId id) throws IOException {
         EventLoops loops =
                 EventLoops.startNio(1, Duration.ZERO, new DefaultThreadFactory("consenso-transport-" + id, true));
-        EventLoops scarce = new EventLoops(loops.group(), ScarceSocket.class, ScarceListener.class);
+        EventLoops scarce = new EventLoops(
+                loops.group(),
+                new ReflectiveChannelFactory<>(ScarceSocket.class),
+                new ReflectiveChannelFactory<>(ScarceListener.class));
         NettyOptions options = quick(NettyOptions.builder(id, cluster.addresses).build());
         cluster.transports.put(id, NettyTransport.bind(options, Resolver.SYSTEM, scarce));
     }
