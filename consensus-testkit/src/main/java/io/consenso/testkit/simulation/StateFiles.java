@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +37,9 @@ final class StateFiles {
         return files.newPath();
     }
 
+    /** Hashes the name of the group, because a file system may ignore its case, or refuse its characters or length. */
     private static String nameOf(String prefix, String group) {
-        return prefix + URLEncoder.encode(group, StandardCharsets.UTF_8);
+        return prefix + UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8));
     }
 
     private Path settled() {

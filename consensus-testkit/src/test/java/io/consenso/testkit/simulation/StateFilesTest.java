@@ -8,6 +8,8 @@ import io.consenso.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -66,5 +68,15 @@ class StateFilesTest {
         Path root = write("g", "gone").getParent().getParent().getParent();
         simulation.close();
         assertThat(root).doesNotExist();
+    }
+
+    @Test
+    void theNamesOfDirectoriesAlsoDifferOnWindowsAndMacOs() {
+        assertThat(Stream.of("orders", "Orders", "orders.", "orders*", "%4frders")
+                        .map(group ->
+                                node.disk().stateDirectory(group).getFileName().toString())
+                        .map(name -> name.toLowerCase(Locale.ROOT)))
+                .doesNotHaveDuplicates()
+                .noneMatch(name -> name.endsWith(".") || name.contains("*"));
     }
 }
