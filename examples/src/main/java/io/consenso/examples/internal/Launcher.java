@@ -25,6 +25,9 @@ public final class Launcher<N extends LaunchedNode> {
     private static final int POLL_MILLIS = 50;
     private static final int POLL_MILLIS_MAX = 2_000;
 
+    /** A node that spins looks like one that works, so progress extends a wait only to this many timeouts. */
+    private static final int TIMEOUTS_MAX = 60;
+
     /** How much later than a node this JVM may react to Ctrl-C. */
     private static final int SIGNAL_DELAY_MILLIS = 200;
 
@@ -88,7 +91,8 @@ public final class Launcher<N extends LaunchedNode> {
     }
 
     /**
-     * Returns the first value of the probe. Fails if a node ends before, or if no node makes progress for the whole timeout.
+     * Returns the first value of the probe. Fails if a node ends before, if no node makes progress for a whole timeout,
+     * or after {@value #TIMEOUTS_MAX} timeouts.
      *
      * @param goal what the probe looks for, as a noun
      */
@@ -97,6 +101,7 @@ public final class Launcher<N extends LaunchedNode> {
         StartProgress progress = new StartProgress(data, nodes, timeout);
         long start = System.nanoTime();
         Duration nextCheck = timeout;
+        int timeouts = 0;
         while (true) {
             for (N node : nodes) {
                 if (!node.isRunning()) {
@@ -113,6 +118,8 @@ public final class Launcher<N extends LaunchedNode> {
                 String missing = "no " + goal + " after " + waited.toSeconds() + " s";
                 if (!progress.endInterval()) {
                     throw new IOException(missing + ", and the nodes make no progress; see the logs in " + data);
+                } else if (++timeouts == TIMEOUTS_MAX) {
+                    throw new IOException(missing + ", although the nodes are still busy; see the logs in " + data);
                 }
                 System.err.println(
                         "Still waiting: " + missing + ", but the nodes are working. Their logs are in " + data + ".");

@@ -54,6 +54,25 @@ class StartProgressTest {
         }
     }
 
+    @Test
+    @Tag("process")
+    @Timeout(120)
+    void theLauncherGivesUpOnNodesThatWorkForEver(@TempDir Path data) throws Exception {
+        Path file = Files.createFile(Files.createDirectory(data.resolve("a")).resolve("file"));
+        Launcher<LaunchedNode> launcher = Launcher.in(data);
+        LaunchedNode node = new LaunchedNode("test", LauncherTest.Node.class, "a", List.of("good"), data);
+        launcher.start(node);
+        try {
+            assertThatThrownBy(() -> launcher.await(
+                            "leader",
+                            Duration.ZERO,
+                            () -> Optional.of(grow(file)).filter(bytes -> bytes > 70)))
+                    .hasMessageContainingAll("no leader after", "still busy");
+        } finally {
+            launcher.remove(node);
+        }
+    }
+
     private static long grow(Path file) {
         try {
             return Files.size(Files.writeString(file, "x", StandardOpenOption.APPEND));
