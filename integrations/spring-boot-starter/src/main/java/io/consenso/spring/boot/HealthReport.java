@@ -5,7 +5,6 @@ package io.consenso.spring.boot;
 import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.Status;
-import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import java.util.Comparator;
@@ -22,6 +21,8 @@ import java.util.stream.Stream;
  * @param status the code of one of Actuator's statuses
  */
 record HealthReport(String status, Map<String, Object> details) {
+    private record Probed(String name, boolean awaitsFounding, Health health) {}
+
     /**
      * Returns the health of a node, which is ready if all its groups and partitions are.
      *
@@ -29,15 +30,15 @@ record HealthReport(String status, Map<String, Object> details) {
      *     all members run them, so a rolling restart that adds one would never end otherwise
      */
     static Health probe(Node node, PartitionSets sets, boolean allowsRollout) {
-        List<Replica> replicas = sets.otherReplicas(node);
-        boolean exempts = allowsRollout
-                && !(replicas.stream().allMatch(Replica::awaitsFounding)
-                        && sets.all().stream().allMatch(Partitions::awaitsFounding));
-        return Stream.concat(
-                        replicas.stream()
-                                .map(each -> named(each.group(), each.health(), exempts && each.awaitsFounding())),
-                        sets.all().stream()
-                                .map(each -> named(each.name(), each.health(), exempts && each.awaitsFounding())))
+        // Each is asked once. The groups of an empty member begin to wait together, and must not all be left out.
+        List<Probed> all = Stream.concat(
+                        sets.otherReplicas(node).stream()
+                                .map(each -> new Probed(each.group(), each.awaitsFounding(), each.health())),
+                        sets.all().stream().map(each -> new Probed(each.name(), each.awaitsFounding(), each.health())))
+                .toList();
+        boolean exempts = allowsRollout && !all.stream().allMatch(Probed::awaitsFounding);
+        return all.stream()
+                .map(each -> named(each.name(), each.health(), exempts && each.awaitsFounding()))
                 .filter(health -> !health.isReady())
                 .min(Comparator.comparing(Health::isLive))
                 .orElseGet(() -> new Health(true, Optional.empty()));

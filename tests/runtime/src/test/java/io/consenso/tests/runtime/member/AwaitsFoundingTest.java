@@ -59,4 +59,18 @@ class AwaitsFoundingTest extends HistoryTest {
 
         assertThat(awaitsSoon()).isFalse();
     }
+
+    @Test
+    void aDiskThatIsLostBeforeTheFoundingDoesNotStopTheRollout() {
+        prepare(3, 1);
+        simulation.network().isolate(N3);
+        cluster.start();
+        assertThat(awaitsSoon()).isTrue();
+
+        cluster.loseDisk(N1);
+
+        assertThat(awaitsSoon()).isTrue();
+        simulation.network().heal();
+        runUntil(() -> replica(N1).health().isReady());
+    }
 }
