@@ -44,9 +44,13 @@ public final class MissingUnit {
         return plain(text).filter(number -> number < min).map(number -> describe(number, "B", "MiB"));
     }
 
-    /** For example, 3600 is an hour rather than 3.6 s, and 2592000 is 30 days rather than 43.2 min. */
+    /**
+     * For example, 14400 is four hours rather than 14.4 s, and 2592000 is 30 days rather than 43.2 min. Below 10 s,
+     * a fraction of a second can be intended.
+     */
     private static boolean isRounderInSeconds(long number) {
-        return (number % 60 == 0 && number % 1_000 != 0) || (number % SECONDS_PER_DAY == 0 && number % 60_000 != 0);
+        long roundMillis = number % SECONDS_PER_DAY == 0 ? 60_000 : 1_000;
+        return number >= 10_000 && number % 60 == 0 && number % roundMillis != 0;
     }
 
     private static long millisMin(String setting) {
@@ -63,6 +67,8 @@ public final class MissingUnit {
 
     private static String describe(long number, String unit, String likely) {
         return number + " has no unit, and would mean " + number + " " + unit + "; write " + number + likely + ", or "
-                + number + unit + " if you mean that";
+                + number + unit
+                + " if you mean that. To keep the value with which a group has run, also on a member with a new disk, write "
+                + number + unit;
     }
 }

@@ -84,4 +84,19 @@ class MissingUnitsTest {
 
         assertThatThrownBy(() -> check("--zone=x")).hasMessageContaining("write 512MiB");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--drain-timeout=600", "--maxmemory=512"})
+    void aNodeWithANewDiskLearnsHowToKeepTheValueOfItsGroup(String flag) {
+        assertThat(line.execute(with(flag))).isEqualTo(2);
+        String advice = errors.toString().strip();
+        assertThat(advice).contains("with a new disk");
+        String name = flag.substring(0, flag.indexOf('='));
+        Object before = line.getCommandSpec().findOption(name).getValue();
+
+        check(name + "=" + advice.substring(advice.lastIndexOf(' ') + 1));
+
+        Object after = line.getCommandSpec().findOption(name).getValue();
+        assertThat(after).isEqualTo(before);
+    }
 }

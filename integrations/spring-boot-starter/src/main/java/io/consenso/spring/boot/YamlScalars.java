@@ -65,19 +65,26 @@ final class YamlScalars {
             doubts.accept(new StartFailure(
                     setting + " is " + written + ", but YAML reads that as " + read + ".",
                     "Put it in quotes. If members have already run with this value, write \"" + read + "\"."));
-        } else if (value instanceof Number && written.matches("\\+?0[0-9_]+|.*:.*") && !isSame(written, read)) {
+        } else if (!isText && value instanceof Number number && isMisread(written, number)) {
             doubts.accept(new StartFailure(
-                    setting + " is " + written + ", but YAML reads that as " + read + ".",
-                    "Write a number without leading zeros and colons, and a time with its unit."));
-        } else if (!isText && value instanceof Double number && number != Math.rint(number)) {
-            doubts.accept(new StartFailure(
-                    setting + " is " + written + ", which is no whole number.", "Write one, or add a unit."));
-        } else if (!isText && value instanceof Double number && written.matches("\\+?[1-9][0-9]{0,2}\\.000")) {
-            doubts.accept(new StartFailure(
-                    setting + " is " + written + ", but YAML reads that as " + number.longValue() + ".",
-                    "Write it without the point. If members have already run with this value, write "
-                            + number.longValue() + "."));
+                    setting + " is " + written
+                            + (isWhole(number)
+                                    ? ", but YAML reads that as " + number.longValue() + "."
+                                    : ", which is no whole number."),
+                    "Write a number without leading zeros, points and colons, and a time or size with its unit."
+                            + " If members have already run with this value, write " + number.longValue() + "."));
         }
+    }
+
+    /** Finds a fraction, a point between thousands, and a number in base 8 or 60. */
+    private static boolean isMisread(String written, Number read) {
+        return !isWhole(read)
+                || written.matches("\\+?[1-9][0-9]{0,2}\\.000")
+                || (written.matches("\\+?0[0-9_]+|.*:.*") && !isSame(written, read.toString()));
+    }
+
+    private static boolean isWhole(Number number) {
+        return number.doubleValue() == Math.rint(number.doubleValue());
     }
 
     private static boolean isSame(String written, String read) {

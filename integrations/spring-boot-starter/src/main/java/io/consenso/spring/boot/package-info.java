@@ -31,8 +31,8 @@
  * <p>A time without a unit is in milliseconds. It must be 0 or at least 100; for {@code election-timeout} 50, for
  * {@code autopilot.interval} 10, for {@code session-ttl} and {@code replica.snapshot-interval} 1000, for
  * {@code drain-timeout} and {@code move-from-silent-node-after} 10000, and for {@code replica.feed-retention} 60000. The
- * last five also refuse a number that is round only as seconds, such as 3600 or 86400. Any other time without a unit
- * causes a warning. A size without a unit is in bytes, and must be 0 or at least 4096; for
+ * last five also refuse a number above 10000 that is round only as seconds, such as 86400. Any other time without a
+ * unit causes a warning. A size without a unit is in bytes, and must be 0 or at least 4096; for
  * {@code replica.command-bytes-max} 128.
  *
  * <p>You may have variables and prefixes of your own. They are accepted if a placeholder such as {@code

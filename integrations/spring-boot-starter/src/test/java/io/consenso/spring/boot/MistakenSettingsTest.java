@@ -208,7 +208,7 @@ class MistakenSettingsTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void whatMayBeAMistakeIsLoggedWithoutItsValue(CapturedOutput log) {
-        bind(source("variable", "CONSENSO_PASSWORD=secret;CONSENSO_SERVICE_HOST=host;CONSENSO_SESSION_TTL=5000"));
+        bind(source("variable", "CONSENSO_PASSWORD=secret;CONSENSO_SERVICE_HOST=host;CONSENSO_SESSION_TTL=3600"));
         bind(source("variable", "CONSENSO_ENABLED=false;CONCENZO_ENGINE=paxos"));
 
         assertThat(log)

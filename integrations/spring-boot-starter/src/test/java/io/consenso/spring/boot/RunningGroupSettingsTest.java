@@ -77,7 +77,7 @@ class RunningGroupSettingsTest {
             yaml     | {n: 010, consenso.replica.version: '${n}'} | YAML reads that as 8
             yaml     | consenso.replica.feed-retention: 86400     | write 86400s
             file     | consenso.replica.feed-retention=2592000    | write 2592000s
-            variable | CONSENSO_SESSION_TTL=3600                  | write 3600s
+            variable | CONSENSO_SESSION_TTL=86400                 | write 86400s
             yaml     | consenso.replica.feed-retention-bytes: 512 | write 512MiB
             yaml     | consenso.election-timeout: 2         | write 2s
             yaml     | consenso.shutdown-timeout: -1s       | negative
@@ -249,5 +249,15 @@ class RunningGroupSettingsTest {
                 apps.start("consenso.coordination.enabled=false", "management.health.defaults.enabled=false", property);
 
         assertThat(context.containsBean("consensoHealthIndicator")).isEqualTo(exists);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"010, 8", "1:30, 90", "1.000, 1", "2.500, 2"})
+    void theAdviceNamesTheNumberWithWhichTheGroupHasRun(String written, int read, CapturedOutput log) {
+        assertThat(bind(yaml("consenso.replica.pending-max: " + written), alone(used))
+                        .replica()
+                        .pendingMax())
+                .isEqualTo(read);
+        assertThat(log).contains("already run with this value, write " + read + ".");
     }
 }
