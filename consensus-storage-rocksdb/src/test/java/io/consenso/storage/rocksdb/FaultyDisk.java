@@ -27,8 +27,10 @@ public final class FaultyDisk {
     private final Path library;
     private final Path natives;
     private final boolean isCopied;
+    private final List<String> jvmFlags;
 
-    private FaultyDisk(Path library, Path natives, boolean isCopied) {
+    private FaultyDisk(Path library, Path natives, boolean isCopied, List<String> jvmFlags) {
+        this.jvmFlags = jvmFlags;
         this.isCopied = isCopied;
         this.library = library;
         this.natives = natives;
@@ -51,7 +53,12 @@ public final class FaultyDisk {
 
     /** Returns a disk on which nothing is synced that a process finds in its directory. */
     FaultyDisk afterCopy() {
-        return new FaultyDisk(library, natives, true);
+        return new FaultyDisk(library, natives, true, jvmFlags);
+    }
+
+    /** Returns a disk whose processes start with these flags of the JVM. */
+    FaultyDisk withJvmFlags(String... flags) {
+        return new FaultyDisk(library, natives, isCopied, List.of(flags));
     }
 
     private static boolean hasCompiler() throws InterruptedException {
@@ -84,7 +91,7 @@ public final class FaultyDisk {
         }
         Files.move(draftOf(library), library, StandardCopyOption.ATOMIC_MOVE);
         unpackRocksDb(natives.resolve(Environment.getJniLibraryFileName("rocksdb")));
-        return new FaultyDisk(library, natives, false);
+        return new FaultyDisk(library, natives, false, List.of());
     }
 
     /** Unpacks the RocksDB library once, so that not every process does it. */
@@ -166,6 +173,7 @@ public final class FaultyDisk {
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName()));
+        command.addAll(command.indexOf("-cp"), jvmFlags);
         command.addAll(List.of(arguments));
         return command;
     }

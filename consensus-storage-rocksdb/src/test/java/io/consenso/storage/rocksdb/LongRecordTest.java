@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,27 @@ final class LongRecordTest {
                 assertThat(storage.log(Writes.GROUP).entries(1, 3, Long.MAX_VALUE))
                         .isEqualTo(entries);
             }
+        }
+    }
+
+    @Test
+    void aLongRecordNeedsNoCopyInTheHeapIfDirectMemoryIsAmple(@TempDir Path root) throws Exception {
+        FaultyDisk.Outcome outcome = FaultyDisk.require()
+                .withJvmFlags("-Xmx56m")
+                .run(
+                        root.resolve("unused"),
+                        DiskFault.none(1),
+                        LongRecordTest.class,
+                        root.resolve("data").toString());
+        assertThat(outcome.exit()).as("%s", outcome).isZero();
+    }
+
+    public static void main(String[] args) throws IOException {
+        List<Entry> entries = LongStream.rangeClosed(1, 30)
+                .mapToObj(index -> new Entry(index, 1, Entry.Kind.COMMANDS, Bytes.wrap(new byte[1 << 20])))
+                .toList();
+        try (RocksStorage storage = RocksStorage.open(Path.of(args[0]), PeerId.of("a"))) {
+            Writes.write(storage, Writes.put(entries));
         }
     }
 }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.log.journal;
 
-import io.consenso.internal.memory.DirectMemory;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
@@ -14,21 +13,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes changes durable. Each call appends one record, with one write if it fits into the direct buffer. A record begins
+ * Makes changes durable. Each call appends one record, with one write unless direct memory is scarce. A record begins
  * at a new block, so no write touches a block of an earlier record.
  *
  * <p>Only one thread at a time may append. After an exception, do not append again, unless it is a {@link
  * StorageFullException}.
  */
 public final class Journal implements Closeable {
-    /** A longer record is built in the heap, and written in pieces of this size. */
-    private static final int BUFFER_BYTES_MAX = DirectMemory.isScarce() ? 1 << 20 : 8 << 20;
-
     private final SegmentPool pool;
     private final long storageId;
     private final long incarnation;
     private final boolean fsync;
     private final EntryRecord.Writer entries = new EntryRecord.Writer();
+    private final RecordBuffers buffers = new RecordBuffers();
 
     /** The last record before the storage was opened. */
     private final @Nullable JournalRecord last;
@@ -38,9 +35,6 @@ public final class Journal implements Closeable {
     private long position;
     private volatile long sequence;
     private volatile long writtenBytes;
-
-    /** Takes scarce memory at the start, because the application may have used it up later. */
-    private ByteBuffer buffer = allocate(DirectMemory.isScarce() ? BUFFER_BYTES_MAX : 64 << 10);
 
     /** Call {@link #repeat} first. */
     public Journal(SegmentPool pool, Identity identity, boolean fsync, RecoveredJournal found) throws IOException {
@@ -56,10 +50,6 @@ public final class Journal implements Closeable {
             file = new SegmentFile(segment.path(), fsync);
             position = last.end();
         }
-    }
-
-    private static ByteBuffer allocate(int bytes) {
-        return DirectMemory.allocate(bytes + Blocks.BYTES).alignedSlice(Blocks.BYTES);
     }
 
     /** Returns the sequence number of the last record, which is on disk. */
@@ -116,12 +106,7 @@ public final class Journal implements Closeable {
         if (bytes > 1 << 30) {
             throw new IOException("a write of " + contentMax + " bytes is too large");
         }
-        int wanted = (int) Math.min(bytes, BUFFER_BYTES_MAX);
-        if (wanted > buffer.capacity()) {
-            buffer = allocate(Integer.highestOneBit(wanted - 1) << 1);
-        }
-        ByteBuffer record = bytes <= buffer.capacity() ? buffer : ByteBuffer.allocate((int) bytes);
-        return record.clear().limit((int) bytes).position(JournalRecord.HEADER);
+        return buffers.take((int) bytes).position(JournalRecord.HEADER);
     }
 
     /**
@@ -156,11 +141,7 @@ public final class Journal implements Closeable {
         }
         JournalRecord.seal(record, storageId, incarnation, number);
         try {
-            if (record.isDirect()) {
-                file.write(record, position);
-            } else {
-                writeInPieces(file, record);
-            }
+            buffers.write(record, file, position);
         } catch (IOException e) {
             if (position == 0) {
                 close();
@@ -175,14 +156,6 @@ public final class Journal implements Closeable {
         position += record.limit();
         writtenBytes += record.limit();
         sequence = number;
-    }
-
-    /** A crash between two pieces leaves a torn record, as it can within one write. */
-    private void writeInPieces(SegmentFile target, ByteBuffer record) throws IOException {
-        for (int at = 0; at < record.limit(); at += buffer.capacity()) {
-            ByteBuffer piece = record.slice(at, Math.min(buffer.capacity(), record.limit() - at));
-            target.write(buffer.clear().put(piece).flip(), position + at);
-        }
     }
 
     @Override
