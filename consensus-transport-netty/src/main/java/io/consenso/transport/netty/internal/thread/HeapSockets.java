@@ -13,10 +13,13 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 /**
@@ -29,15 +32,24 @@ import java.util.function.Supplier;
 final class HeapSockets {
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /** The buffers of event loops that have ended. The garbage collector might free them too late for a new start. */
+    private static final Queue<ByteBuffer> UNUSED = new ConcurrentLinkedQueue<>();
+
     private final Map<EventExecutor, ByteBuffer> buffers = new HashMap<>();
 
-    private HeapSockets(EventLoopGroup group, ByteBuffer memory) {
-        group.forEach(loop -> buffers.put(loop, memory.slice(buffers.size() * BUFFER_BYTES, BUFFER_BYTES)));
+    @SuppressWarnings("FutureReturnValueIgnored") // addListener returns its receiver
+    private HeapSockets(EventLoopGroup group, List<ByteBuffer> memory) {
+        group.forEach(loop -> buffers.put(loop, memory.get(buffers.size())));
+        group.terminationFuture().addListener(ended -> UNUSED.addAll(memory));
     }
 
     /** Reserves the direct memory, and then starts a group of this many NIO event loops. */
     static EventLoops start(int threads, Supplier<EventLoopGroup> nio) {
-        ByteBuffer memory = DirectMemory.allocate(Math.multiplyExact(threads, BUFFER_BYTES));
+        List<ByteBuffer> memory = new ArrayList<>();
+        while (memory.size() < threads) {
+            ByteBuffer recycled = UNUSED.poll();
+            memory.add(recycled == null ? DirectMemory.allocate(BUFFER_BYTES) : recycled);
+        }
         EventLoopGroup group = nio.get();
         HeapSockets sockets = new HeapSockets(group, memory);
         return new EventLoops(group, () -> sockets.new Socket(), () -> sockets.new Server());

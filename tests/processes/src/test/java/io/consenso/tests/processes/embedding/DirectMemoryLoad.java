@@ -53,8 +53,8 @@ final class DirectMemoryLoad {
     private static final int SLOW_READERS = 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** Three journals, four event loops, and the JDK's buffers for a few threads. */
-    private static final long BYTES_MAX = 3 * (1028 << 10) + 4 * (64 << 10) + (128 << 10);
+    /** The shared buffer, four journals, four event loops, and the JDK's buffers for a few threads. */
+    private static final long BYTES_MAX = (1028 << 10) + 4 * (68 << 10) + 4 * (64 << 10) + (256 << 10);
 
     private final Map<PeerId, InetSocketAddress> peers = RealGroup.freeAddresses();
     private final Random random = new Random(1);
@@ -84,8 +84,7 @@ final class DirectMemoryLoad {
                         () -> peak.accumulateAndGet(direct.getTotalCapacity(), Math::max), 0, 5, TimeUnit.MILLISECONDS);
         new DirectMemoryLoad(Path.of(args[0]), args[1]).run();
         System.out.println("peak: " + (peak.get() >> 10) + " KiB");
-        // The buffers of the restarted node stay until they are collected.
-        assertThat(peak.get()).isLessThan(BYTES_MAX + ((1028 + 64) << 10));
+        assertThat(peak.get()).isLessThan(BYTES_MAX);
         System.out.println(DONE);
         Runtime.getRuntime().halt(0);
     }

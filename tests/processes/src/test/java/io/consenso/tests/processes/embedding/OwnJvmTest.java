@@ -77,10 +77,18 @@ class OwnJvmTest {
         assertThat(runWithDirectMemory("512K", 1, "raft")).contains("raise -XX:MaxDirectMemorySize", "Node.start");
     }
 
+    @Test
+    void closedTransportsGiveTheirDirectMemoryBack() throws Exception {
+        assertThat(run(java(System.getProperty("java.home"), "-XX:MaxDirectMemorySize=2M"), 0, ClosedTransports.class))
+                .contains("40 closed");
+    }
+
     private String runWithDirectMemory(String limit, int status, String variant) throws Exception {
         List<String> java = new ArrayList<>(java(System.getProperty("java.home"), "-XX:MaxDirectMemorySize=" + limit));
         java.addAll(List.of("-Xmx1g", "-XX:+UseSerialGC", "-XX:ActiveProcessorCount=64"));
-        return run(java, status, DirectMemoryLoad.class, directory.toString(), variant);
+        String printed = run(java, status, DirectMemoryLoad.class, directory.toString(), variant);
+        printed.lines().filter(line -> line.startsWith("peak: ")).forEach(System.out::println);
+        return printed;
     }
 
     private static List<String> java(String home, String option) {
