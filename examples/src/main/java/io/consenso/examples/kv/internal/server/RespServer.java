@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.consenso.ReadMode;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.kv.internal.cluster.ClusterBackend;
+import io.consenso.internal.memory.DirectMemory;
+import io.consenso.transport.netty.internal.thread.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,14 +18,18 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +48,7 @@ public final class RespServer implements Closeable {
     private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(US_ASCII);
 
     private final RespConnection.Shared shared;
-    private final MultiThreadIoEventLoopGroup loops;
+    private final EventLoopGroup loops;
     private final Map<EventLoop, ReadyConnections> ready = new ConcurrentHashMap<>();
     private final Map<RespConnection, EventLoop> connections = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
@@ -52,10 +58,17 @@ public final class RespServer implements Closeable {
         this.shared = shared;
         // Epoll is not faster here, and it fails if the client half-closes a channel whose reading is paused.
         int threads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
-        loops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
+        // Replies that wait for slow clients must not use up scarce direct memory.
+        EventLoops sockets = DirectMemory.isScarce()
+                ? EventLoops.startInHeap(threads, Duration.ZERO, new DefaultThreadFactory("kv-resp"))
+                : new EventLoops(
+                        new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory()),
+                        NioSocketChannel::new,
+                        NioServerSocketChannel::new);
+        loops = sockets.group();
         var bound = new ServerBootstrap()
                 .group(loops)
-                .channel(NioServerSocketChannel.class)
+                .channelFactory(sockets.server())
                 .option(ChannelOption.SO_BACKLOG, 1024)
                 .handler(new SocketLimit(shared.clients().connectionsMax() + REFUSED_MAX))
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
