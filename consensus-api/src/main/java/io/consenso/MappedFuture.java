@@ -62,7 +62,7 @@ public final class MappedFuture {
             CompletableFuture<?> source = request;
             request = null;
             if (source != null && !source.isDone()) {
-                source.cancel(false);
+                RequestFuture.abandon(source);
             }
         }
     }

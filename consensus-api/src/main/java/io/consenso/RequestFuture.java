@@ -46,6 +46,28 @@ public class RequestFuture<T> extends CompletableFuture<T> {
         }
     }
 
+    /** Passes a cancellation on. Unlike {@link #cancel}, it cannot be refused, because the caller is halfway through one. */
+    public static void abandon(CompletableFuture<?> future) {
+        if (future instanceof RequestFuture<?> request) {
+            request.cancelUnchecked();
+        } else {
+            future.cancel(false);
+        }
+    }
+
+    /** The callbacks of the library release the request, and the future would swallow an overflow in them. */
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+        if (!isDone()) {
+            StackProbe.CALL.require();
+        }
+        return super.cancel(mayInterruptIfRunning);
+    }
+
+    private void cancelUnchecked() {
+        super.cancel(false);
+    }
+
     /** Each method that adds a callback calls this one. */
     @Override
     public final <U> CompletableFuture<U> newIncompleteFuture() {

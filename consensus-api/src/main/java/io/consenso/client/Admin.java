@@ -10,6 +10,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.MappedFuture;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.RequestFuture;
 import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
@@ -103,7 +104,7 @@ public final class Admin implements GroupAdmin {
     public CompletableFuture<Membership> members() {
         CompletableFuture<MemberStatus> status = status(FallbackTarget.TO_LEADER, timeout);
         CompletableFuture<Membership> members = status.thenApply(MemberStatus::membership);
-        var unused = members.whenComplete((known, failure) -> status.cancel(false));
+        var unused = members.whenComplete((known, failure) -> RequestFuture.abandon(status));
         return members;
     }
 
@@ -209,8 +210,8 @@ public final class Admin implements GroupAdmin {
         // As with members(), handlers of the result get a failure inside a CompletionException.
         CompletableFuture<Backup> result = done.copy();
         var unused = result.whenComplete((backup, failure) -> {
-            done.cancel(false);
-            taken.cancel(false);
+            RequestFuture.abandon(done);
+            RequestFuture.abandon(taken);
         });
         return result;
     }

@@ -19,10 +19,12 @@ import io.consenso.RequestFuture;
 import io.consenso.Version;
 import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.WaitedTime;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.remote.GroupDirectory;
+import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.internal.wire.ReplyFrame;
 import io.consenso.runtime.proto.ClientQuery;
@@ -140,6 +142,7 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     private static Client subscribed(Transport transport, String group, ClientOptions options, Host host) {
         ProtobufVersion.require();
+        ClientFrame.loadClasses();
         Client client = new Client(transport, group, options, host);
         try {
             transport.subscribe(Transport.TO_CLIENT + group, client.new Inbox());
@@ -185,7 +188,8 @@ public final class Client implements GroupCalls, AutoCloseable {
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
         Surroundings.requireStack();
-        Request<Bytes> request = commands.request(command, version, host.nanoTime() + timeoutNanos);
+        Request<Bytes> request =
+                commands.request(command, version, host.nanoTime() + WaitedTime.remainingOf(timeoutNanos));
         submissions.add(request);
         return request.future;
     }
@@ -316,8 +320,8 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     <T> CompletableFuture<T> call(
             ClientRequest.Builder request, Calls.Target target, Duration timeout, Function<Calls.Answer, T> decode) {
-        CallRequest<T> call =
-                new CallRequest<>(calls, completions, request, target, nanosOf(timeout), host.nanoTime(), decode);
+        CallRequest<T> call = new CallRequest<>(
+                calls, completions, request, target, WaitedTime.remainingOf(nanosOf(timeout)), host.nanoTime(), decode);
         if (submissions.add(call) && call.isDroppable) {
             RequestFuture.whenDone(call.future, (value, failure) -> submissions.drop(call));
         }

@@ -3,6 +3,7 @@
 package io.consenso.spi;
 
 import io.consenso.Internal;
+import io.consenso.StackProbe;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.util.concurrent.CompletableFuture;

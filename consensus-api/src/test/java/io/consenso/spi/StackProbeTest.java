@@ -4,6 +4,7 @@ package io.consenso.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.StackProbe;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class StackProbeTest {
                 for (int i = 0; i < calls; i++) {
                     StackProbe.CALL.require();
                 }
-                assertThat(framesLeftAtRefusal()).as("after %s calls", calls).isGreaterThan(200);
+                assertThat(framesLeftAtRefusal()).as("after %s calls", calls).isGreaterThan(100);
             }
             return true;
         });

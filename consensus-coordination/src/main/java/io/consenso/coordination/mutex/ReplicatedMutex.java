@@ -3,6 +3,7 @@
 package io.consenso.coordination.mutex;
 
 import io.consenso.PeerId;
+import io.consenso.RequestFuture;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationException.DeadlinePassed;
 import io.consenso.coordination.service.Grant;
@@ -48,7 +49,7 @@ public final class ReplicatedMutex implements Mutex {
             return CompletableFuture.failedFuture(closed());
         }
         CompletableFuture<Grant> awaited = coordination.lock(resource).acquire(deadline);
-        CompletableFuture<MutexGrant> result = new CompletableFuture<>();
+        CompletableFuture<MutexGrant> result = new RequestFuture<>();
         long number = requests.incrementAndGet();
         waiting.put(number, result);
         CompletableFuture<Grant> unused = awaited.whenComplete((lock, failure) -> {
@@ -61,7 +62,7 @@ public final class ReplicatedMutex implements Mutex {
         // The caller may cancel the result, and so does close().
         CompletableFuture<MutexGrant> unusedToo = result.whenComplete((grant, failure) -> {
             waiting.remove(number);
-            awaited.cancel(false);
+            RequestFuture.abandon(awaited);
         });
         if (isClosed.get()) {
             result.completeExceptionally(closed());

@@ -226,7 +226,7 @@ final class CoordinationClient implements MachineObserver {
                 callbacks.complete(derived, completion);
             }
         });
-        RequestFuture.whenDone(derived, (value, failure) -> acquired.cancel(false));
+        RequestFuture.whenDone(derived, (value, failure) -> RequestFuture.abandon(acquired));
         return derived;
     }
 

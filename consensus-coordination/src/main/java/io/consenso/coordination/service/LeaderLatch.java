@@ -6,6 +6,7 @@ import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.coordination.service.internal.state.QueueKey;
 import io.consenso.coordination.service.internal.state.QueuedRequest;
+import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class LeaderLatch implements AutoCloseable {
     public record Leader(String owner, long epoch) {}
 
     LeaderLatch(CoordinationClient client, QueueKey key) {
+        Surroundings.requireStack();
         this.client = client;
         this.key = key;
         unwatch = client.watchers().first(key, this::reportChange);
@@ -61,6 +63,7 @@ public final class LeaderLatch implements AutoCloseable {
      * Coordination#health} give the reason, and it tries again while the client is live.
      */
     public void campaign() {
+        Surroundings.requireStack();
         client.execute(() -> {
             if (candidacy == null && !isClosed) {
                 if (client.isClosed()) {
@@ -126,6 +129,11 @@ public final class LeaderLatch implements AutoCloseable {
      * leadership is released.
      */
     public CompletableFuture<Void> resign() {
+        Surroundings.requireStack();
+        return endCandidacy();
+    }
+
+    private CompletableFuture<Void> endCandidacy() {
         CompletableFuture<Void> resigned = new CompletableFuture<>();
         client.execute(() -> {
             CompletableFuture<Grant> mine = candidacy;
@@ -169,6 +177,7 @@ public final class LeaderLatch implements AutoCloseable {
      * lease.
      */
     public void listen(Consumer<Optional<Leader>> listener) {
+        Surroundings.requireStack();
         client.execute(() -> {
             uncalled.add(listener);
             reportChange();
@@ -216,8 +225,9 @@ public final class LeaderLatch implements AutoCloseable {
     /** Resigns and stops the notifications. The latch cannot be used again. */
     @Override
     public void close() {
+        Surroundings.requireStack();
         isClosed = true;
         unwatch.run();
-        CompletableFuture<Void> unused = resign();
+        CompletableFuture<Void> unused = endCandidacy();
     }
 }

@@ -5,10 +5,13 @@ package io.consenso.runtime.internal.wire;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
+import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.ClientRequestOrBuilder;
+import io.consenso.runtime.proto.FeedRequest;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.Surroundings;
 import java.util.Optional;
@@ -28,6 +31,20 @@ public record ClientFrame(ClientRequest request, Bytes query) {
     public static ClientRequest.Builder newRequest() {
         Surroundings.requireStack();
         return ClientRequest.newBuilder();
+    }
+
+    /**
+     * Initializes the classes with which callers build requests. That takes more stack than a call checks for, and an
+     * overflow in a static initializer breaks a class for good.
+     */
+    public static void loadClasses() {
+        var unused = ClientRequest.newBuilder()
+                .setFeed(FeedRequest.newBuilder())
+                .setChange(ChangeRequest.newBuilder())
+                .setQuery(
+                        ClientQuery.newBuilder().setQuery(UnsafeByteOperations.unsafeWrap(Bytes.EMPTY.asByteBuffer())))
+                .build()
+                .toByteArray();
     }
 
     /** Returns whether the frame contains commands. Copies nothing. */

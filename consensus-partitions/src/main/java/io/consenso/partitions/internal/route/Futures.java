@@ -14,7 +14,7 @@ final class Futures {
 
     /** Completes the target like the source, and cancels the source if the target ends first. */
     static <T> void pass(CompletableFuture<T> source, CompletableFuture<T> target) {
-        RequestFuture.whenDone(target, (value, failure) -> source.cancel(false));
+        RequestFuture.whenDone(target, (value, failure) -> RequestFuture.abandon(source));
         var unused = source.whenComplete((value, failure) -> complete(target, value, failure));
     }
 
@@ -30,7 +30,7 @@ final class Futures {
     static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
         CompletableFuture<List<T>> all = new RequestFuture<>();
         AtomicInteger missing = new AtomicInteger(parts.size());
-        RequestFuture.whenDone(all, (value, failure) -> parts.forEach(part -> part.cancel(false)));
+        RequestFuture.whenDone(all, (value, failure) -> parts.forEach(RequestFuture::abandon));
         for (CompletableFuture<T> part : parts) {
             var unused = part.whenComplete((value, failure) -> {
                 if (failure != null) {

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.core.request;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
+import io.consenso.RequestFuture;
 import io.consenso.runtime.internal.node.KnownIdentity;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -30,7 +31,7 @@ public record HistoryQuery(KnownIdentity identity, GroupIdentity history, Bytes 
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
         Function<Bytes, CompletableFuture<Bytes>> endingWithAnswer = bytes -> {
             CompletableFuture<Bytes> step = atIndex.apply(bytes);
-            var unused = answer.whenComplete((reply, failure) -> step.cancel(false));
+            var unused = answer.whenComplete((reply, failure) -> RequestFuture.abandon(step));
             return step;
         };
         var unused = endingWithAnswer

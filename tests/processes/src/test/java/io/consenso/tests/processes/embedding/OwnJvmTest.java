@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what needs a JVM of its own. Most have a single processor. */
@@ -89,6 +91,16 @@ class OwnJvmTest {
         String printed = run(java, status, DirectMemoryLoad.class, directory.toString(), variant);
         printed.lines().filter(line -> line.startsWith("peak: ")).forEach(System.out::println);
         return printed;
+    }
+
+    /** The flag also applies to the threads of the library. */
+    @Test
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void theSmallestStacksAreEnoughAndMayOverflow() throws Exception {
+        String home = System.getenv().getOrDefault("NEWEST_JAVA_HOME", System.getProperty("java.home"));
+        List<String> java = new ArrayList<>(java(home, "-Xss228k"));
+        java.add("-XX:CompileCommand=exclude,*SmallStacks::partway");
+        assertThat(run(java, 0, SmallStacks.class, directory.toString())).contains("all have survived");
     }
 
     private static List<String> java(String home, String option) {

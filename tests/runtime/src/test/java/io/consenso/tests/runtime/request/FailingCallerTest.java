@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.GroupCalls;
+import io.consenso.MappedFuture;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.RequestFuture;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
@@ -87,6 +89,16 @@ class FailingCallerTest extends EngineTest {
             assertSurvives(partitions.partition(0));
             assertSurvives(client.partition(0));
             callAtEachDepth(client::placement);
+        }
+    }
+
+    @Test
+    void aCancellationReachesTheRequestOrChangesNothing() throws Exception {
+        for (int round = 0; round < 3; round++) {
+            CompletableFuture<Bytes> request = new RequestFuture<>();
+            CompletableFuture<Long> typed = MappedFuture.of(request, Bytes::toLong);
+            callAtEachDepth(() -> CompletableFuture.completedFuture(typed.cancel(false)));
+            assertThat(request).isCancelled();
         }
     }
 

@@ -1,12 +1,7 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.spi;
+package io.consenso;
 
-import io.consenso.EventPosition;
-import io.consenso.ForeignText;
-import io.consenso.GroupPosition;
-import io.consenso.ReadMode;
-import io.consenso.Version;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -26,15 +21,16 @@ import java.util.List;
  *
  * <p>Each probe leaves room to reach and pass the next smaller one, so that a call cannot fail halfway.
  */
-final class StackProbe {
+@Internal
+public final class StackProbe {
     /** For running the tasks of a lane, which may make calls. */
-    static final StackProbe TASKS = new StackProbe(64 << 10);
+    public static final StackProbe TASKS = new StackProbe(64 << 10);
 
-    /** For a call of the application, which may load classes and submit tasks. */
-    static final StackProbe CALL = new StackProbe(32 << 10);
+    /** For a call of the application, which may load classes and submit tasks. The smallest thread has 40 KiB. */
+    public static final StackProbe CALL = new StackProbe(16 << 10);
 
     /** For submitting a task, which may start a thread. */
-    static final StackProbe SUBMISSION = new StackProbe(12 << 10);
+    public static final StackProbe SUBMISSION = new StackProbe(6 << 10);
 
     private static final int UTF8 = 1;
     private static final int CLASS = 7;
@@ -57,13 +53,14 @@ final class StackProbe {
                     MethodHandles.lookup().defineHiddenClass(classFile(bytes / Long.BYTES), true);
             method = generated.findStatic(generated.lookupClass(), "probe", type);
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
-            ForeignText.logger(Host.class).warn("cannot test the stack of callers; an overflow may halt a replica", e);
+            ForeignText.logger(StackProbe.class)
+                    .warn("cannot test the stack of callers; an overflow may halt a replica", e);
             method = MethodHandles.identity(int.class);
         }
     }
 
     /** Throws {@link StackOverflowError} if the stack is too short. */
-    void require() {
+    public void require() {
         try {
             var unused = (int) method.invokeExact(1);
         } catch (Error e) {
@@ -74,7 +71,7 @@ final class StackProbe {
     }
 
     /** Never throws, because its caller has made a lane busy. */
-    boolean fits() {
+    public boolean fits() {
         try {
             require();
             return true;
