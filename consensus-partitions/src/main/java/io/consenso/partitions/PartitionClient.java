@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * }
  * }</pre>
  *
- * <p>The first calls wait until a node has told the number of partitions, for at most one request timeout more. Like a {@link
+ * <p>The first calls wait until a node has told the number of partitions, which counts towards their timeout. Like a {@link
  * Client}, it stays with the first history of each partition: after a restore, open a new one, or {@linkplain
  * #followNewHistories follow}. Thread-safe.
  */
@@ -76,6 +76,7 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
     private PartitionClient listen() {
         try {
             channel.listenToNodes(router);
+            router.followNodes();
             return this;
         } catch (RuntimeException e) {
             close();

@@ -7,12 +7,11 @@ import io.consenso.ForeignText;
 import io.consenso.RequestFuture;
 import io.consenso.client.ClientOptions;
 import io.consenso.internal.advice.Silence;
+import io.consenso.internal.calls.WaitedTime;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.proto.Located;
-import io.consenso.partitions.proto.Lookup;
-import io.consenso.partitions.proto.Packet;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
@@ -44,6 +43,9 @@ final class AwaitedLayout {
     // Lane only.
     private boolean isAsking;
 
+    /** An unused client keeps no number, because the partitions may be founded again with another one. */
+    private boolean wasCalled;
+
     /** Empty until a node answers or refuses the connection. */
     private String blocker = "";
 
@@ -72,7 +74,8 @@ final class AwaitedLayout {
 
         void begin() {
             if (tryTake()) {
-                CompletableFuture<T> submitted = submit(submit, count);
+                CompletableFuture<T> submitted =
+                        WaitedTime.deduct(host.nanoTime() - beganNanos, () -> submit(submit, count));
                 // The callbacks of the application must not run on the lane of the channel.
                 callbacks.execute(() -> Futures.pass(submitted, future));
             }
@@ -137,9 +140,9 @@ final class AwaitedLayout {
         }
         if (!isAsking && count == 0 && !waiting.isEmpty()) {
             isAsking = true;
+            wasCalled = true;
             channel.lane().after(Locator.RETRY_NANOS / 4, () -> Lanes.runLogged(this::expire));
-            locator.nodes()
-                    .forEach(node -> channel.send(node, Packet.newBuilder().setLookup(Lookup.getDefaultInstance())));
+            locator.askAllForLayout();
         }
     }
 
@@ -165,7 +168,7 @@ final class AwaitedLayout {
     }
 
     void onLocated(Located answer) {
-        if (count != 0) {
+        if (count != 0 || !wasCalled) {
             return;
         } else if (!answer.hasLayout()) {
             blocker = "they are not founded yet; see the health of the nodes";

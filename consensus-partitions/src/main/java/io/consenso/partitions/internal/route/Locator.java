@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class Locator {
     static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long FOLLOW_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int HOLDERS_MAX = 24;
 
     /** After the first ones, only each such attempt asks all nodes. */
@@ -47,6 +48,7 @@ final class Locator {
     private Optional<PeerId> lastHeard;
 
     private int turn;
+    private boolean isFollowing;
 
     Locator(Channel channel, Host host) {
         this.channel = channel;
@@ -60,8 +62,28 @@ final class Locator {
         return searches.computeIfAbsent(partition, Search::new);
     }
 
+    /**
+     * Follows the nodes of the directory until a partition is used, whose members then report their changes. Any thread.
+     */
+    void followDirectoryAfter(long delayNanos) {
+        channel.lane()
+                .after(
+                        delayNanos,
+                        () -> Lanes.runLogged(() -> {
+                            if (searches.isEmpty()) {
+                                isFollowing = true;
+                                followDirectoryAfter(FOLLOW_NANOS);
+                                askAllForLayout();
+                            }
+                        }));
+    }
+
+    void askAllForLayout() {
+        nodes().forEach(node -> channel.send(node, Packet.newBuilder().setLookup(Lookup.getDefaultInstance())));
+    }
+
     /** Returns all nodes that the transport knows. */
-    List<PeerId> nodes() {
+    private List<PeerId> nodes() {
         PeerId self = channel.transport().self();
         return channel.transport().peers().stream()
                 .filter(peer -> channel.isNode() || !peer.equals(self))
@@ -98,6 +120,9 @@ final class Locator {
         }
         if (answer.getDirectoryCount() > 0) {
             directory = answer.getDirectoryList();
+        }
+        if (isFollowing && searches.isEmpty()) {
+            directory.forEach(this::reach);
         }
         answer.getNodesList().forEach(this::reach);
         Search search = answer.hasPartition() ? searches.get(answer.getPartition()) : null;

@@ -87,6 +87,11 @@ public final class Router implements Channel.Handler {
         callbacks.execute(List.of(Callback.of(null, Callback.Priority.NONE, completion)));
     }
 
+    /** Keeps a remote client in touch with the nodes, even if it makes no call. */
+    public void followNodes() {
+        locator.followDirectoryAfter(Duration.ofSeconds(1).toNanos());
+    }
+
     public static ConsensusException closed() {
         return new ConsensusException.Halted("the partitions are closed in this process");
     }
@@ -155,7 +160,7 @@ public final class Router implements Channel.Handler {
         }
         CompletableFuture<Bytes> answer = new RequestFuture<>();
         CompletableFuture<Bytes> local = near.get().query(query, mode);
-        RequestFuture.whenDone(answer, (value, failure) -> local.cancel(false));
+        RequestFuture.whenDone(answer, (value, failure) -> RequestFuture.abandon(local));
         var unused = local.whenComplete((value, failure) -> {
             if (failure instanceof ConsensusException.Halted) {
                 // The replica has left meanwhile.

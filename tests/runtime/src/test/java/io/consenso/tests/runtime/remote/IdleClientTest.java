@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,6 +56,17 @@ class IdleClientTest extends RemoteTest {
         assertThat(cluster.await(node(REMOTE).call(() -> client.propose(Bytes.EMPTY)), SOON)
                         .toLong())
                 .isOne();
+    }
+
+    @Test
+    void registersOnceAndLetsTheGroupSleep() {
+        PeerId leader = start(3);
+        run(60_000);
+        long before = simulation.network().sent(GROUP);
+        var unused = openKnowingOnly(leader);
+        run(60_000);
+        // One question and one answer for each member.
+        assertThat(simulation.network().sent(GROUP) - before).isEqualTo(6);
     }
 
     private Client openKnowingOnly(PeerId first) {
