@@ -30,7 +30,10 @@ class DeadlineTest extends ReplicaTest {
     @ValueSource(booleans = {true, false})
     void aBatchWaitsForItsOwnRequest(boolean isCommand) {
         PeerId leader = startAsleep();
-        node(leader).run(() -> replica(leader).batch(() -> submitAndWait(leader, isCommand)));
+        var unused = cluster.call(leader, replica -> {
+            replica.batch(() -> submitAndWait(leader, isCommand));
+            return CompletableFuture.completedFuture(true);
+        });
         assertAllEndWithin(1_000);
     }
 
