@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso;
 
+import io.consenso.internal.stack.StackProbe;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 

@@ -3,7 +3,7 @@
 package io.consenso.spi;
 
 import io.consenso.ForeignText;
-import io.consenso.StackProbe;
+import io.consenso.internal.stack.StackProbe;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -2,10 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spi;
 
+import io.consenso.EventPosition;
+import io.consenso.ForeignText;
+import io.consenso.GroupPosition;
 import io.consenso.Internal;
-import io.consenso.StackProbe;
+import io.consenso.ReadMode;
+import io.consenso.Version;
+import io.consenso.internal.stack.StackProbe;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadFactory;
@@ -27,6 +33,15 @@ public final class Surroundings {
 
     /** Set while the thread is in {@link #callOnPlatformThread}. */
     private static final ThreadLocal<@Nullable Boolean> IN_CALL = new ThreadLocal<>();
+
+    static {
+        // Callers use these classes before a probe, and an overflow in a static initializer breaks a class for good.
+        var unused = List.of(ReadMode.LINEARIZABLE, Version.FIRST, EventPosition.FIRST, GroupPosition.ZERO);
+        StackProbe.CALL
+                .failure()
+                .ifPresent(cause -> ForeignText.logger(Surroundings.class)
+                        .warn("cannot test the stack of callers; an overflow may halt a replica", cause));
+    }
 
     private final @Nullable ClassLoader loader;
 

@@ -4,7 +4,7 @@ package io.consenso.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.StackProbe;
+import io.consenso.internal.stack.StackProbe;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

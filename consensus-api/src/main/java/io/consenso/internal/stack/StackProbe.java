@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso;
+package io.consenso.internal.stack;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -9,6 +9,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Tests whether the calling thread has some free stack. An overflow can strike at any call, so no code can keep its
@@ -21,7 +22,6 @@ import java.util.List;
  *
  * <p>Each probe leaves room to reach and pass the next smaller one, so that a call cannot fail halfway.
  */
-@Internal
 public final class StackProbe {
     /** For running the tasks of a lane, which may make calls. */
     public static final StackProbe TASKS = new StackProbe(64 << 10);
@@ -37,14 +37,11 @@ public final class StackProbe {
     private static final int ACC_STATIC = 8;
     private static final int JAVA_17 = 61;
 
-    static {
-        // Callers use these classes before a probe, and an overflow in a static initializer breaks a class for good.
-        var unused = List.of(ReadMode.LINEARIZABLE, Version.FIRST, EventPosition.FIRST, GroupPosition.ZERO);
-    }
-
     /** Not final, so that the call is never inlined. That would move the overflow to the start of a calling method. */
     @SuppressWarnings("FieldCanBeFinal")
     private MethodHandle method;
+
+    private Optional<Throwable> failure = Optional.empty();
 
     private StackProbe(int bytes) {
         MethodType type = MethodType.methodType(int.class, int.class);
@@ -53,10 +50,14 @@ public final class StackProbe {
                     MethodHandles.lookup().defineHiddenClass(classFile(bytes / Long.BYTES), true);
             method = generated.findStatic(generated.lookupClass(), "probe", type);
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
-            ForeignText.logger(StackProbe.class)
-                    .warn("cannot test the stack of callers; an overflow may halt a replica", e);
+            failure = Optional.of(e);
             method = MethodHandles.identity(int.class);
         }
+    }
+
+    /** Returns why the method could not be generated. The probe then tests nothing. */
+    public Optional<Throwable> failure() {
+        return failure;
     }
 
     /** Throws {@link StackOverflowError} if the stack is too short. */
