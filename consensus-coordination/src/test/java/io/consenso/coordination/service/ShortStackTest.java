@@ -33,6 +33,7 @@ class ShortStackTest {
     }
 
     /** Makes the call some frames below the last one that has room for it. */
+    @SuppressWarnings("InfiniteRecursion") // the overflow ends it
     private static boolean isRefused(Runnable call) {
         try {
             Surroundings.requireStack();
