@@ -131,8 +131,9 @@ final class KeptEvents {
         segments.clear();
         bytes = 0;
         StoredFeed feed = header.getFeed();
-        // An imported state has an empty header at index 1. No command precedes it, so no event is missing.
-        boolean isImported = index == 1 && header.equals(SnapshotHeader.getDefaultInstance());
+        // An imported state has index 1, and at most a version. No command precedes it, so no event is missing.
+        boolean isImported =
+                index == 1 && header.toBuilder().clearVersion().build().equals(SnapshotHeader.getDefaultInstance());
         keptFrom = header.hasFeed() ? Place.ofStored(feed.getKeptFrom()) : Place.after(isImported ? 0 : index);
         boolean hasTimes = feed.getSegmentMillisCount() == 2 * feed.getSegmentsCount();
         for (int i = 0; i < feed.getSegmentsCount(); i++) {

@@ -10,18 +10,21 @@ import io.consenso.runtime.Backup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads the feed of a group that begins with an imported state. */
 class ImportedFeedTest extends RemindersTest {
-    @Test
-    void noEventIsReportedAsLost() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void noEventIsReportedAsLost(int version) {
+        options.version(version);
         machines = any -> new Reminders.InHeap();
         prepare(1, 1);
         PeerId peer = cluster.peer(1);
         cluster.storage((node, storage) -> {
                     try {
-                        Backup.importState(InputStream.nullInputStream(), storage, GROUP, peer);
+                        Backup.importState(InputStream.nullInputStream(), storage, GROUP, peer, version);
                         return storage;
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
