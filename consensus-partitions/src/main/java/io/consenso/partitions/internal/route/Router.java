@@ -16,6 +16,7 @@ import io.consenso.client.ClientOptions;
 import io.consenso.internal.calls.BlockedCallbacks;
 import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.CallbackExecutor;
+import io.consenso.internal.calls.WaitedTime;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Layouts;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -159,13 +161,15 @@ public final class Router implements Channel.Handler {
             return client(partition).query(query, mode);
         }
         CompletableFuture<Bytes> answer = new RequestFuture<>();
+        long beganNanos = host.nanoTime();
         CompletableFuture<Bytes> local = near.get().query(query, mode);
         RequestFuture.whenDone(answer, (value, failure) -> RequestFuture.abandon(local));
         var unused = local.whenComplete((value, failure) -> {
             if (failure instanceof ConsensusException.Halted) {
                 // The replica has left meanwhile.
-                Futures.pass(
-                        layout.call(0, timeout(), count -> client(partition).query(query, mode)), answer);
+                IntFunction<CompletableFuture<Bytes>> retry = count -> WaitedTime.deduct(
+                        host.nanoTime() - beganNanos, () -> client(partition).query(query, mode));
+                Futures.pass(layout.call(0, timeout(), retry), answer);
             } else {
                 Futures.complete(answer, value, failure);
             }

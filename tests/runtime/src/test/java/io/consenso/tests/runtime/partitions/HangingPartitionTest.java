@@ -16,6 +16,22 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class HangingPartitionTest extends PartitionedTest {
     @Test
+    void aQueryKeepsItsDeadlineWhenItsLocalCopyEnds() {
+        prepare(1);
+        cluster.found(1, 2, 3);
+        Replica copy = cluster.replicasOf(cluster.group(0)).findFirst().orElseThrow();
+        int number = PartitionedCluster.number(copy.node().self());
+        var answer = cluster.member(number).read(0, ReadMode.atLeast(1_000_000));
+        cluster.run(7_000);
+
+        cluster.node(number).run(copy::close);
+        cluster.run(2_500);
+        assertThat(answer).isNotDone();
+        cluster.run(1_000);
+        assertThat(answer).isCompletedExceptionally();
+    }
+
+    @Test
     void theBalancerHandsBackOnlyAfterTheHang() {
         prepare(3);
         cluster.found(1, 2, 3);
