@@ -478,7 +478,7 @@ public final class ReplicaOptions {
          * Sets whether the version of the group rises as soon as all members support a higher one. If any member has false,
          * both {@link #version} and {@link #libraryVersion} wait for {@link io.consenso.GroupAdmin#raiseVersion} or
          * {@code consenso raise-version}, and members can return to the former build until then. A new group starts at the
-         * version of its founders in either case. Default: true.
+         * version of its founders in either case, unless it imports a state or forms without a founder. Default: true.
          */
         public Builder autoRaiseVersion(boolean raises) {
             autoRaiseVersion = raises;
@@ -603,7 +603,7 @@ public final class ReplicaOptions {
          * Sets whether this replica halts if a majority has other results than it has. By default, it does if the state
          * machine is typed, lies on disk, or has views or effects. It also halts if its log gives other outcomes after a
          * start than the acknowledged ones. With false, it only reports all differences, and replaces a state that
-         * differs with the leader's before the version of the application rises.
+         * differs with that of most voters, or in a tie the leader's, before the version of the application rises.
          *
          * <p>By default, a plain state machine only reports replies that differ, unless it has migrations or an admission
          * codec, or {@link #replyAfterSeal} is set to either value. It halts if a command of its log is rejected after a start
