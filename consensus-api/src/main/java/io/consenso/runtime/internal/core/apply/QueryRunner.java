@@ -47,11 +47,13 @@ final class QueryRunner {
     private final QuerySlices slices = new QuerySlices();
     private final BiConsumer<Read, Bytes> completing = this::complete;
     private final BiConsumer<Read, Throwable> failing = this::fail;
+    private long grants;
 
-    private record Granted(long atIndex, List<Read> queries) implements Comparable<Granted> {
+    /** The number keeps queries with the same index in their order, which the priority queue alone would not. */
+    private record Granted(long atIndex, long number, List<Read> queries) implements Comparable<Granted> {
         @Override
         public int compareTo(Granted other) {
-            return Long.compare(atIndex, other.atIndex);
+            return atIndex == other.atIndex ? Long.compare(number, other.number) : Long.compare(atIndex, other.atIndex);
         }
     }
 
@@ -82,7 +84,7 @@ final class QueryRunner {
     }
 
     void add(long atIndex, List<Read> queries) {
-        granted.add(new Granted(atIndex, queries));
+        granted.add(new Granted(atIndex, grants++, queries));
     }
 
     /**
