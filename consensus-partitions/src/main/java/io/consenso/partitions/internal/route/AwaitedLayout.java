@@ -39,12 +39,10 @@ final class AwaitedLayout {
     private final AtomicLong bytes = new AtomicLong();
     private volatile int count;
     private volatile boolean isClosed;
+    private volatile boolean isUnused;
 
     // Lane only.
     private boolean isAsking;
-
-    /** An unused client keeps no number, because the partitions may be founded again with another one. */
-    private boolean wasCalled;
 
     /** Empty until a node answers or refuses the connection. */
     private String blocker = "";
@@ -98,6 +96,11 @@ final class AwaitedLayout {
         this.callbacks = callbacks;
     }
 
+    /** Keeps no number until the first call, because the partitions may be founded again with another one. */
+    void ignoreUntilCalled() {
+        isUnused = true;
+    }
+
     /** Returns the number of partitions, or 0 if it is unknown. */
     int count() {
         return count;
@@ -140,7 +143,7 @@ final class AwaitedLayout {
         }
         if (!isAsking && count == 0 && !waiting.isEmpty()) {
             isAsking = true;
-            wasCalled = true;
+            isUnused = false;
             channel.lane().after(Locator.RETRY_NANOS / 4, () -> Lanes.runLogged(this::expire));
             locator.askAllForLayout();
         }
@@ -168,7 +171,7 @@ final class AwaitedLayout {
     }
 
     void onLocated(Located answer) {
-        if (count != 0 || !wasCalled) {
+        if (count != 0 || isUnused) {
             return;
         } else if (!answer.hasLayout()) {
             blocker = "they are not founded yet; see the health of the nodes";

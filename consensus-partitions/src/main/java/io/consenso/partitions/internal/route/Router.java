@@ -91,6 +91,7 @@ public final class Router implements Channel.Handler {
 
     /** Keeps a remote client in touch with the nodes, even if it makes no call. */
     public void followNodes() {
+        layout.ignoreUntilCalled();
         locator.followDirectoryAfter(Duration.ofSeconds(1).toNanos());
     }
 
