@@ -208,9 +208,31 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
         rollOut(SECOND);
         awaitVersion(2);
         options.oldestVersion(2);
-        rollOut(new Release(3, timesTen(3, FINES), 100));
+        rollOut(new Release(
+                3, FINES.convertedIn(3, Codec.LONG, (id, old) -> old * 100, (id, fine) -> fine / 100), 1_000));
         run(60_000);
         assertNewDiskGets(3, 3);
+    }
+
+    /** Without the earlier step, the later one looks as if it had been renumbered. */
+    @Test
+    void theSameConversionRunsAgainOnlyBesideItsEarlierStep() {
+        begin();
+        rollOut(SECOND);
+        awaitVersion(2);
+        PeerId peer = cluster.peer(1);
+        run(500);
+        checkpoint(peer);
+        releases.put(peer, new Release(3, timesTen(3, FINES), 100));
+        node(peer).kill();
+        cluster.restart(peer);
+        runUntil(() -> cluster.isHalted(peer));
+        assertThat(cluster.halted().get(peer)).hasMessageContaining("keep the step in its former version");
+
+        Release advised = new Release(3, timesTen(3, SECOND.table()), 100);
+        deploy(peer, advised);
+        rollOut(advised);
+        assertNewDiskGets(3, 0);
     }
 
     @Test
