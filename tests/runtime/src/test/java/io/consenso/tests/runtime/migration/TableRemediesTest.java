@@ -183,11 +183,11 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
                 .isPresent());
     }
 
-    private void assertNewDiskGets(int version, long addedEuros) {
+    private void assertNewDiskGets(int version, long addedEuros, PeerId... refusedEarlier) {
         awaitVersion(version);
         cluster.replaceDisk(others(cluster.awaitLeader(SOON)).get(0));
         run(6_000);
-        assertThat(cluster.halted()).isEmpty();
+        assertThat(cluster.halted().keySet()).containsExactly(refusedEarlier);
         for (PeerId peer : cluster.peers()) {
             assertThat(cluster.await(cluster.query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE), SOON)
                             .toLong())
@@ -232,7 +232,7 @@ class TableRemediesTest extends ClusterTest<ReplicatedState> {
         Release advised = new Release(3, timesTen(3, SECOND.table()), 100);
         deploy(peer, advised);
         rollOut(advised);
-        assertNewDiskGets(3, 0);
+        assertNewDiskGets(3, 0, peer);
     }
 
     @Test
