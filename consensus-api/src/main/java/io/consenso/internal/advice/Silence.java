@@ -12,8 +12,15 @@ import java.util.Set;
 public final class Silence {
     private Silence() {}
 
+    /** A transport that knows more about the silence than its client does. */
+    public interface Explained {
+        /** Returns the text that replaces the guess of the client. Never blocks. */
+        String explainSilence(String guess);
+    }
+
     /** Returns the failed connections. The guess follows them, unless they explain the silence of every peer. */
-    public static String explain(Transport transport, Set<PeerId> asked, String guess) {
+    public static String explain(Transport transport, Set<PeerId> asked, String usualGuess) {
+        String guess = transport instanceof Explained known ? known.explainSilence(usualGuess) : usualGuess;
         List<PeerId> peers = asked.stream()
                 .filter(peer -> !peer.equals(transport.self()))
                 .sorted()

@@ -250,6 +250,14 @@ public final class PartitionNode {
         }
 
         @Override
+        public Optional<String> explainSilence() {
+            String cause = store.record().getFounded()
+                    ? "its copies are down, cut off or still starting"
+                    : "the partitions are not founded, or this node has not joined them yet";
+            return Optional.of(cause + advice().map(text -> "; " + text).orElse(""));
+        }
+
+        @Override
         public void consume(int partition, String consumer, FeedHandler<Bytes> handler) {
             if (isClosed) {
                 throw Router.closed();

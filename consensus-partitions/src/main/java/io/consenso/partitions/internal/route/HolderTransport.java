@@ -6,13 +6,14 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.forwarding.ForwardingTransport;
+import io.consenso.internal.advice.Silence;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Host;
 import java.util.Set;
 
 /** Shows the {@link Client} of a partition only the nodes that probably hold it, and lets it reach this process. */
-final class HolderTransport extends ForwardingTransport {
+final class HolderTransport extends ForwardingTransport implements Silence.Explained {
     private final String group;
     private final Locator.Search search;
     private final OwnReplicas own;
@@ -34,6 +35,11 @@ final class HolderTransport extends ForwardingTransport {
     public Set<PeerId> peers() {
         search.want();
         return search.holders();
+    }
+
+    @Override
+    public String explainSilence(String guess) {
+        return own.explainSilence().orElse("its nodes may be down or still starting; if not, " + guess);
     }
 
     @Override

@@ -36,6 +36,11 @@ public interface OwnReplicas {
     /** Returns the replica of the partition if it serves and is meant to stay. */
     Optional<Replica> readable(int partition);
 
+    /** Returns why a partition may not answer this node, or empty for a remote client. */
+    default Optional<String> explainSilence() {
+        return Optional.empty();
+    }
+
     /** Runs the consumer on each replica that the partition has in this process, now and later. */
     void consume(int partition, String name, FeedHandler<Bytes> handler);
 
