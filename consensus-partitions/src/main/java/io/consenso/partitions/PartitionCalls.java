@@ -4,8 +4,10 @@ package io.consenso.partitions;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.FeedHandler;
 import io.consenso.GroupCalls;
 import io.consenso.ReadMode;
+import io.consenso.Schema;
 import io.consenso.client.Client;
 import io.consenso.partitions.internal.base.Layouts;
 import java.util.List;
@@ -50,8 +52,30 @@ public interface PartitionCalls {
     CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode);
 
     /**
+     * Runs a {@linkplain GroupCalls#consume named consumer} in every partition. Make the same call on every node; each one
+     * handles the events of the partitions that it leads. The events of one partition arrive in order, but different
+     * partitions call the handler at the same time, so it must be thread-safe. A class that wraps partitions must forward
+     * this method.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     * @throws IllegalStateException if a partition already has a consumer with this name on this node, or has 64
+     *     consumers. The partitions with lower numbers keep the new consumer
+     * @throws ConsensusException.NotSupported if this is a remote client
+     * @throws ConsensusException.Halted if the partitions are closed
+     */
+    default void consumeAll(String name, FeedHandler<Bytes> handler) {
+        throw new ConsensusException.NotSupported(getClass().getName()
+                + " runs no named consumers; call consumeAll on the Partitions of each node, or read events(position)");
+    }
+
+    /**
      * Returns where the partitions are, according to the directory. The future fails with {@link
      * ConsensusException.NotLeader} if that does not answer within the request timeout.
      */
     CompletableFuture<Placement> placement();
+
+    /** Returns the same calls with the types of the application. */
+    default <C, Q, R, E> TypedPartitions<C, Q, R, E> typed(Schema<C, Q, R, E> schema) {
+        return new TypedPartitions<>(this, schema);
+    }
 }

@@ -3,6 +3,7 @@
 package io.consenso.partitions;
 
 import io.consenso.Bytes;
+import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.GroupCalls;
 import io.consenso.Health;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * the partitions serve and restart, but do not move.
  *
  * <p>Calls go to the leader of their partition. Only a query whose {@link ReadMode} accepts an older state uses the replica on
- * this node, if there is one. A {@linkplain GroupCalls#consume named consumer} follows its partition: add it on every node,
+ * this node, if there is one. A {@linkplain #consumeAll named consumer} follows its partition: add it on every node,
  * and the one that leads runs it.
  *
  * <p>Thread-safe. Close it before its node.
@@ -109,6 +110,13 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
     @Override
     public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
         return running.router().queryAll(query, mode);
+    }
+
+    @Override
+    public void consumeAll(String name, FeedHandler<Bytes> handler) {
+        for (int number = 0; number < count(); number++) {
+            partition(number).consume(name, handler);
+        }
     }
 
     @Override
