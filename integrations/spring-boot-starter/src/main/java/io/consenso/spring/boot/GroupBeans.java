@@ -11,8 +11,10 @@ import io.consenso.TypedGroup;
 import io.consenso.TypedStateMachine;
 import io.consenso.client.Client;
 import io.consenso.forwarding.ForwardingState;
+import io.consenso.partitions.PartitionCalls;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
+import io.consenso.partitions.TypedPartitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -62,7 +65,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     private final Map<String, String> factories = new TreeMap<>();
     private final Map<String, Start> starts = new ConcurrentHashMap<>();
 
-    private record Start(Thread thread, CompletableFuture<GroupCalls> handle) {}
+    private record Start(Thread thread, CompletableFuture<?> handle) {}
 
     GroupBeans(DefaultListableBeanFactory beans, Environment environment, Mode mode) {
         this.beans = beans;
@@ -118,11 +121,13 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         for (String bean : beans.getBeanNamesForType(Partitions.StateMachineFactory.class, true, false)) {
             add(factories, declaredName(bean).orElse(bean), bean);
         }
-        Stream.concat(factories.keySet().stream(), partitionNamesOfClient())
+        List<String> partitioned = Stream.concat(factories.keySet().stream(), partitionNamesOfClient())
                 .distinct()
-                .forEach(this::definePartitions);
+                .toList();
+        partitioned.forEach(this::definePartitions);
         Stream.concat(machines.keySet().stream(), schemas.keySet().stream())
                 .distinct()
+                .filter(group -> !partitioned.contains(group))
                 .forEach(this::defineHandles);
         if (mode != Mode.CLIENT) {
             beans.registerBeanDefinition(
@@ -193,19 +198,26 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         StartFailure.checking(
                 factory == null ? PARTITION_NAMES : "the name or @ReplicatedGroup of the bean '" + factory + "'",
                 () -> Partitions.builder(name));
-        Stream.concat(machines.keySet().stream(), schemas.keySet().stream())
+        Stream.concat(machines.keySet().stream(), schemas.keySet().stream().filter(group -> !group.equals(name)))
                 .filter(group -> PartitionSets.ownerOf(group).orElse(group).equals(name))
                 .findFirst()
                 .ifPresent(group -> {
                     throw new StartFailure(
                             "The bean '" + declaringBean(group).orElseThrow() + "' belongs to the group '" + group
                                     + "', but the partitions '" + name + "' need that name.",
-                            "Rename one of them. The state machine of partitions is no bean, and their Schema needs no"
-                                    + " @ReplicatedGroup.");
+                            "Rename one of them. The state machine of partitions is no bean, and their Schema has"
+                                    + " @ReplicatedGroup(\"" + name + "\").");
                 });
         String handle = "consenso." + name + ".partitions";
         ResolvableType type = ResolvableType.forClass(mode == Mode.CLIENT ? PartitionClient.class : Partitions.class);
-        register(handle, name, owned(type, () -> groupsFor(handle).startPartitions(name)));
+        register(handle, name, owned(type, () -> start(name, groupsFor(handle)::startPartitions)));
+        if (schemas.containsKey(name)) {
+            defineTyped(
+                    name,
+                    handle,
+                    TypedPartitions.class,
+                    () -> LateHandle.typedPartitions(() -> handle(name, handle, PartitionCalls.class), schema(name)));
+        }
     }
 
     private void defineHandles(String group) {
@@ -218,7 +230,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         String calls = "consenso." + group + ".calls";
         RootBeanDefinition definition = owned(
                 ResolvableType.forClass(mode == Mode.CLIENT ? Client.class : Replica.class),
-                () -> start(group, groupsFor(calls)));
+                () -> start(group, groupsFor(calls)::start));
         // The members of a remote client need not have the groups of the starter, as long as nothing uses them.
         definition.setLazyInit(mode == Mode.CLIENT && !isOfApplication(group));
         register(calls, group, definition);
@@ -235,17 +247,22 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                         collisionRemedy(machineBean));
             }
         }
-        typeArguments(group).ifPresent(types -> defineTyped(group, calls, types));
+        defineTyped(
+                group,
+                calls,
+                TypedGroup.class,
+                () -> LateHandle.typed(
+                        () -> handle(group, calls, GroupCalls.class), () -> otherMembers(group), () -> schema(group)));
         if (mode == Mode.TEST) {
             definition(machineBean(group)).ifPresent(machine -> defineCopies(group, machine));
         }
     }
 
-    private GroupCalls start(String group, Groups groups) {
-        CompletableFuture<GroupCalls> handle = new CompletableFuture<>();
+    private <T> T start(String group, Function<String, T> starter) {
+        CompletableFuture<T> handle = new CompletableFuture<>();
         starts.put(group, new Start(Thread.currentThread(), handle));
         try {
-            handle.complete(groups.start(group));
+            handle.complete(starter.apply(group));
         } catch (RuntimeException | Error e) {
             handle.completeExceptionally(e);
             throw e;
@@ -257,11 +274,11 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
      * The threads of a replica run before its bean is complete. They must not wait for the lock of the bean factory, because
      * its holder may wait for a reply.
      */
-    private GroupCalls handle(String group, String calls) {
+    private <T> T handle(String group, String calls, Class<T> type) {
         Start start = starts.get(group);
         return start == null || start.thread().equals(Thread.currentThread())
-                ? beans.getBean(calls, GroupCalls.class)
-                : start.handle().join();
+                ? beans.getBean(calls, type)
+                : type.cast(start.handle().join());
     }
 
     private Optional<ResolvableType[]> typeArguments(String group) {
@@ -277,16 +294,12 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                 .findFirst();
     }
 
-    private void defineTyped(String group, String calls, ResolvableType[] types) {
-        String typed = "consenso." + group + ".typed";
-        beans.registerDependentBean(calls, typed);
-        register(
-                typed,
-                group,
-                owned(
-                        ResolvableType.forClassWithGenerics(TypedGroup.class, types),
-                        () -> LateHandle.typed(
-                                () -> handle(group, calls), () -> otherMembers(group), () -> schema(group))));
+    private void defineTyped(String group, String calls, Class<?> generic, Supplier<?> supplier) {
+        typeArguments(group).ifPresent(types -> {
+            String typed = "consenso." + group + ".typed";
+            beans.registerDependentBean(calls, typed);
+            register(typed, group, owned(ResolvableType.forClassWithGenerics(generic, types), supplier));
+        });
     }
 
     private List<Replica> otherMembers(String group) {
@@ -422,7 +435,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         if (factories.containsValue(bean)) {
             return new StartFailure(
                     "The factory '" + bean + "' needs its own partitions to be created, but they need the factory.",
-                    "Inject a @Lazy PartitionCalls or an ObjectProvider, and use it only after the start.");
+                    "Inject the TypedPartitions, a @Lazy PartitionCalls or an ObjectProvider, and use it only after the start.");
         }
         return new StartFailure(
                 "The state machine '" + bean

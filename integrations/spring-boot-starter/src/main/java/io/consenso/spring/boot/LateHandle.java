@@ -12,6 +12,9 @@ import io.consenso.GroupPosition;
 import io.consenso.ReadMode;
 import io.consenso.Schema;
 import io.consenso.TypedGroup;
+import io.consenso.partitions.PartitionCalls;
+import io.consenso.partitions.Placement;
+import io.consenso.partitions.TypedPartitions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -44,6 +47,10 @@ final class LateHandle implements GroupCalls {
                                 new LateCodec(() -> late.get().replies()))
                         .withQueries(new LateCodec(() -> late.get().queries()))
                         .withEvents(new LateCodec(() -> late.get().events())));
+    }
+
+    static TypedPartitions<?, ?, ?, ?> typedPartitions(Supplier<PartitionCalls> partitions, Schema<?, ?, ?, ?> schema) {
+        return new LatePartitions(once(partitions)).typed(schema);
     }
 
     /** Takes no lock, because the supplier may wait for that of the bean factory. */
@@ -93,6 +100,34 @@ final class LateHandle implements GroupCalls {
     @Override
     public GroupPosition position() {
         return group.get().position();
+    }
+
+    /** Selecting a partition is no call yet, because a factory may do that while the partitions start. */
+    private record LatePartitions(Supplier<PartitionCalls> partitions) implements PartitionCalls {
+        @Override
+        public GroupCalls of(Bytes key) {
+            return new LateHandle(() -> partitions.get().of(key), List::of);
+        }
+
+        @Override
+        public GroupCalls partition(int number) {
+            return new LateHandle(() -> partitions.get().partition(number), List::of);
+        }
+
+        @Override
+        public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
+            return partitions.get().queryAll(query, mode);
+        }
+
+        @Override
+        public void consumeAll(String name, FeedHandler<Bytes> handler) {
+            partitions.get().consumeAll(name, handler);
+        }
+
+        @Override
+        public CompletableFuture<Placement> placement() {
+            return partitions.get().placement();
+        }
     }
 
     private record LateCodec(Supplier<Codec<Object>> codec) implements Codec<Object> {

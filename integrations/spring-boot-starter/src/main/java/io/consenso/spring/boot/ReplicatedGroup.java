@@ -11,6 +11,7 @@ import io.consenso.client.Client;
 import io.consenso.partitions.PartitionCalls;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
+import io.consenso.partitions.TypedPartitions;
 import io.consenso.runtime.Replica;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -27,7 +28,8 @@ import java.lang.annotation.Target;
  * method that returns a {@link Schema}, this annotation gives the same beans to a client that has no state machine.
  *
  * <p>On a {@link Partitions.StateMachineFactory} bean, it names the partitions. They have a {@link PartitionCalls} bean with
- * that name as the qualifier: the {@link Partitions} on a member, and the {@link PartitionClient} on a remote client.
+ * that name as the qualifier: the {@link Partitions} on a member, and the {@link PartitionClient} on a remote client. If
+ * this annotation gives their name to a {@link Schema} bean, they also have a {@link TypedPartitions} bean.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
