@@ -103,7 +103,7 @@ final class PartitionedStore {
 
     private void tick() {
         try {
-            bus.tick();
+            bus.tick(() -> partitions.replicas().keySet());
             warmUp();
             // Log time advances only with commands.
             ticks.values().removeIf(CompletableFuture::isDone);
@@ -133,6 +133,10 @@ final class PartitionedStore {
         fields.put("node", settings.network().self());
         fields.put("engine", settings.engine().name());
         fields.put("partitions", partitions.count());
+        partitions.replicas().values().stream()
+                .mapToInt(replica -> replica.status().version().library())
+                .min()
+                .ifPresent(lowest -> fields.put("library_version", lowest));
         fields.put("holds", numbers(copies.held()));
         fields.put("leads", numbers(copies.led().keySet()));
         fields.put("problem", partitions.health().problem().orElse(""));

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.examples.kv.internal.cluster.Slots;
+import io.consenso.examples.kv.internal.server.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 /** Starts a node again, alone or with other flags. */
 @Tag("process")
@@ -39,6 +41,30 @@ class PartitionedStartTest {
             assertThat(nodes.status("a", "live")).isEqualTo(200);
             assertThat(nodes.status("a", "metrics")).isEqualTo(200);
             assertThat(nodes.<String>call("a", a -> a.getDel(key))).isEqualTo("stays");
+        }
+    }
+
+    @Test
+    void aNodeClaimsSlotsOnlyWhenTheyAreServed() throws IOException, InterruptedException {
+        try (ClusterNodes nodes = new ClusterNodes(data, "--partitions=1")) {
+            nodes.want(ClusterNodes.IDS);
+            nodes.start("a");
+            assertThat(nodes.call("a", Jedis::clusterNodes)).endsWith("connected\n");
+            assertThat(nodes.call("a", Jedis::clusterInfo)).contains("cluster_slots_assigned:0");
+            assertThat(RespClient.exchange(nodes.port("a"), "CLUSTER SLOTS\n")).isEqualTo("*0\r\n");
+
+            nodes.start("b");
+            nodes.start("c");
+            await("all slots", () -> nodes.call("a", Jedis::clusterNodes).contains(" 0-16383"));
+            // A leader is elected earlier, but serves only when the directory has confirmed it.
+            assertThat(ClusterNodes.IDS)
+                    .anyMatch(id -> !nodes.info(id, "problem").contains("not founded"));
+            assertThat(RespClient.exchange(nodes.port("a"), "ASKING\nINCR key\n"))
+                    .isEqualTo("+OK\r\n:1\r\n");
+
+            nodes.stop("b");
+            nodes.stop("c");
+            await("no slots", () -> !nodes.call("a", Jedis::clusterNodes).contains(" 0-16383"));
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.Set;
  *
  * @param partitions how many partitions there are
  * @param held the partitions of which it has a copy
- * @param led the epoch of each partition that it leads
+ * @param led the epoch of each partition that it leads and serves
  */
 record Announcement(ClusterNode node, int partitions, Fullness fullness, Set<Integer> held, Map<Integer, Long> led) {
     private static final int FORMAT = 1;

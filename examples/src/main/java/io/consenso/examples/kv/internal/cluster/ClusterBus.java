@@ -8,11 +8,13 @@ import io.consenso.autopilot.WantedMembers;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +38,7 @@ public final class ClusterBus implements AutoCloseable {
 
     // Only the thread of tick.
     private Announcement own;
+    private boolean hasWaitingLeader;
     private long sentNanos = System.nanoTime();
 
     private record Heard(Announcement announcement, long atNanos) {}
@@ -66,15 +69,18 @@ public final class ClusterBus implements AutoCloseable {
         return topology;
     }
 
-    /** Sends and notes what has changed. Call it many times a second. */
-    public void tick() {
+    /**
+     * Sends and notes what has changed. Call it many times a second.
+     *
+     * @param serving returns the partitions whose copy on this node accepts requests
+     */
+    public void tick(Supplier<Set<Integer>> serving) {
         long nowNanos = System.nanoTime();
         copies.measure();
-        boolean hasChanged = copies.pollChange() || copies.fullness() != own.fullness();
-        if (hasChanged) {
-            own = new Announcement(own.node(), own.partitions(), copies.fullness(), copies.held(), copies.led());
+        boolean isDue = hasNewPeer.getAndSet(false) || nowNanos - sentNanos >= PERIOD_NANOS;
+        if (copies.pollChange() || copies.fullness() != own.fullness() || hasWaitingLeader || isDue) {
+            isDue |= updateOwn(serving.get());
         }
-        boolean isDue = hasNewPeer.getAndSet(false) || hasChanged || nowNanos - sentNanos >= PERIOD_NANOS;
         if (isDue) {
             sentNanos = nowNanos;
             heard.values().removeIf(last -> nowNanos - last.atNanos() > SILENCE_NANOS);
@@ -86,6 +92,16 @@ public final class ClusterBus implements AutoCloseable {
                             .toList(),
                     nowNanos);
         }
+    }
+
+    /** Returns whether the announcement of this node has changed. */
+    private boolean updateOwn(Set<Integer> serving) {
+        Announcement before = own;
+        Map<Integer, Long> led = new HashMap<>(copies.led());
+        // During a start, a copy can lead before it serves. No listener is told when that ends.
+        hasWaitingLeader = led.keySet().retainAll(serving);
+        own = new Announcement(own.node(), own.partitions(), copies.fullness(), copies.held(), led);
+        return !own.equals(before);
     }
 
     private void send() {

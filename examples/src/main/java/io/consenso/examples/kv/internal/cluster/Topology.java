@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -103,8 +104,7 @@ public final class Topology {
     /** Returns how many slots have a leader, or had one a moment ago that still runs. */
     public int servedSlots() {
         return leads.entrySet().stream()
-                .filter(lead -> nodes.containsKey(lead.getValue().node())
-                        && atNanos - lead.getValue().confirmedNanos() <= LEAD_NANOS)
+                .filter(lead -> nodes.containsKey(lead.getValue().node()) && isClaimed(lead.getKey()))
                 .mapToInt(lead -> slots.last(lead.getKey()) - slots.first(lead.getKey()) + 1)
                 .sum();
     }
@@ -114,12 +114,32 @@ public final class Topology {
         return fullness[partition];
     }
 
-    /** Returns all slots in their order. */
+    /** Returns all slots in their order, also those that no node serves. */
     public List<Range> ranges() {
+        return rangesOf(partition -> true);
+    }
+
+    /** Returns the slots that a node serves, in their order. */
+    public List<Range> claimedRanges() {
+        return rangesOf(this::isClaimed);
+    }
+
+    /** A claim outlasts an election, because commands only wait meanwhile, and a gap would make clients fail them. */
+    private boolean isClaimed(int partition) {
+        Lead lead = leads.get(partition);
+        return lead != null && atNanos - lead.confirmedNanos() <= LEAD_NANOS;
+    }
+
+    private List<Range> rangesOf(IntPredicate isListed) {
         List<Range> ranges = new ArrayList<>();
         int first = 0;
         for (int partition = 0; partition < slots.partitions(); partition++) {
-            if (partition + 1 == slots.partitions() || !master(partition + 1).equals(master(partition))) {
+            int next = partition + 1;
+            if (!isListed.test(partition)) {
+                first = slots.last(partition) + 1;
+            } else if (next == slots.partitions()
+                    || !isListed.test(next)
+                    || !master(next).equals(master(partition))) {
                 ranges.add(new Range(first, slots.last(partition), master(partition)));
                 first = slots.last(partition) + 1;
             }

@@ -60,9 +60,10 @@ final class ClusterAnswers {
         return answer.get();
     }
 
+    /** Lists all slots or none. Jedis refuses a list with a gap, so one failed partition would cut it off from the others. */
     private Reply slots() {
-        return new Reply.Array(
-                topology.ranges().stream().map(ClusterAnswers::describe).toList());
+        List<Topology.Range> ranges = topology.claimedRanges().isEmpty() ? List.of() : topology.ranges();
+        return new Reply.Array(ranges.stream().map(ClusterAnswers::describe).toList());
     }
 
     private static Reply describe(Topology.Range range) {
@@ -78,7 +79,7 @@ final class ClusterAnswers {
     private Map<ClusterNode, List<Topology.Range>> rangesByNode() {
         Map<ClusterNode, List<Topology.Range>> all = new LinkedHashMap<>();
         topology.nodes().forEach(node -> all.put(node, new ArrayList<>()));
-        topology.ranges()
+        topology.claimedRanges()
                 .forEach(range -> requireNonNull(all.get(range.master())).add(range));
         return all;
     }
@@ -124,14 +125,15 @@ final class ClusterAnswers {
 
     private Reply info() {
         int served = topology.servedSlots();
-        long masters = topology.ranges().stream()
-                .map(Topology.Range::master)
-                .distinct()
-                .count();
+        List<Topology.Range> claimed = topology.claimedRanges();
+        int assigned = claimed.stream()
+                .mapToInt(range -> range.last() - range.first() + 1)
+                .sum();
+        long masters = claimed.stream().map(Topology.Range::master).distinct().count();
         return new Reply.Text(String.join(
                 "\r\n",
                 "cluster_state:" + (served == Slots.COUNT ? "ok" : "fail"),
-                "cluster_slots_assigned:" + Slots.COUNT,
+                "cluster_slots_assigned:" + assigned,
                 "cluster_slots_ok:" + served,
                 "cluster_slots_pfail:0",
                 "cluster_slots_fail:" + (Slots.COUNT - served),

@@ -37,6 +37,17 @@ class TopologyTest {
     }
 
     @Test
+    void onlyServedSlotsAreClaimedButAnElectionLeavesNoGap() {
+        assertThat(empty.claimedRanges()).isEmpty();
+        List<Announcement> own = List.of(leads(A, Map.of(0, 1L, 2, 1L)));
+        Topology led = empty.after(List.of(leads(B, Map.of(3, 1L))), 0);
+        assertThat(led.after(own, 1).claimedRanges())
+                .containsExactly(new Topology.Range(0, 4_095, A), new Topology.Range(8_192, 16_383, A));
+        assertThat(led.after(own, Topology.LEAD_NANOS + 1).claimedRanges())
+                .containsExactly(new Topology.Range(0, 4_095, A), new Topology.Range(8_192, 12_287, A));
+    }
+
+    @Test
     void aFormerLeaderDoesNotSendClientsBackToAnOlderOne() {
         List<Announcement> stale = List.of(leads(A, Map.of()), leads(B, Map.of(0, 4L)));
         Topology led = empty.after(List.of(leads(A, Map.of(0, 5L))), 0);
