@@ -30,6 +30,7 @@ import io.consenso.tests.processes.locks.LockScenario;
 import io.consenso.tests.processes.migration.TableMigrationScenario;
 import io.consenso.tests.processes.overload.OverloadScenario;
 import io.consenso.tests.processes.partitions.PartitionsScenario;
+import io.consenso.tests.processes.partitions.PartitionsUpgradeScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +126,8 @@ public final class Smoke implements Callable<Integer> {
                 new PartitionsScenario(),
                 new TableMigrationScenario(queuedJobs, true),
                 new TableMigrationScenario(queuedJobs, false),
-                new QueueScenario());
+                new QueueScenario(),
+                new PartitionsUpgradeScenario("0.4"));
     }
 
     private List<Scenario> scenarios() {

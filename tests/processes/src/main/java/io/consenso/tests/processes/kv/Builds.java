@@ -16,7 +16,7 @@ import java.util.Map;
  * @param released the script {@code examples/kv} of the released build, which starts without further variables
  * @param current that of the current build
  */
-record Builds(String released, Path current) {
+public record Builds(String released, Path current) {
     static final Map<String, String> RELEASED = Map.of();
 
     static final int TRAILING_ENTRIES = 20;
@@ -27,7 +27,7 @@ record Builds(String released, Path current) {
      * Builds a release, such as 0.3, with {@code lab/old-build}. If the history of the repository is missing, the scenario does
      * not run, or fails if the variable {@code CI} is set.
      */
-    static Builds of(String release, Path launcher) throws IOException, InterruptedException, Scenario.NotRun {
+    public static Builds of(String release, Path launcher) throws IOException, InterruptedException, Scenario.NotRun {
         Path script = launcher.resolveSibling("../lab/old-build").normalize();
         Process building = new ProcessBuilder(script.toString(), release)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

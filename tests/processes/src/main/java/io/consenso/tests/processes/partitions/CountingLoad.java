@@ -44,6 +44,11 @@ final class CountingLoad extends Load {
             .toList();
 
     private final BlockingQueue<String> errors = new LinkedBlockingQueue<>();
+    private final List<Client> clients = new ArrayList<>();
+
+    /** The port that takes the requests for another one. */
+    private volatile Map<Integer, Integer> diversions = Map.of();
+
     private int firstOfStep;
     private long stepNanos = System.nanoTime();
 
@@ -69,7 +74,28 @@ final class CountingLoad extends Load {
 
     /** Starts the clients at a node that stays. */
     void start(int port) {
-        start(CLIENTS, Duration.ZERO, number -> new Client(number, port));
+        start(CLIENTS, Duration.ZERO, number -> {
+            Client client = new Client(number, port);
+            clients.add(client);
+            return client;
+        });
+    }
+
+    /** Sends the requests for one node to another one, with ASKING. Returns when no client is connected to the first. */
+    void divert(int fromPort, int toPort) {
+        diversions = Map.of(fromPort, toPort);
+        clients.forEach(client -> client.disconnectFrom(fromPort));
+    }
+
+    void endDiversion() {
+        diversions = Map.of();
+    }
+
+    /** Returns the failures that no step has reported yet. */
+    List<String> takeFailures() {
+        List<String> failed = new ArrayList<>();
+        errors.drainTo(failed);
+        return failed;
     }
 
     /** Waits until each partition has acknowledged a write that was sent in this step, and begins the next step. */
@@ -78,8 +104,7 @@ final class CountingLoad extends Load {
         long fromNanos = stepNanos;
         stepNanos = System.nanoTime();
         firstOfStep = audit().nextId();
-        List<String> failed = new ArrayList<>();
-        errors.drainTo(failed);
+        List<String> failed = takeFailures();
         LongSummaryStatistics waits =
                 audit().timings().between(fromNanos, stepNanos).waitsNanos();
         return new Tally(waits.getCount(), failed, Duration.ofNanos(waits.getMax()));
@@ -113,18 +138,30 @@ final class CountingLoad extends Load {
         }
 
         @Override
-        public void disconnect() {
+        public synchronized void disconnect() {
             connections.values().forEach(Jedis::close);
         }
 
-        private void send(String key, boolean isWrite) {
+        /** Waits for the request in progress. */
+        synchronized void disconnectFrom(int port) {
+            Jedis connection = connections.remove(port);
+            if (connection != null) {
+                connection.close();
+            }
+        }
+
+        private synchronized void send(String key, boolean isWrite) {
             long id = audit().begin(number, key, isWrite ? Kind.COMMAND : Kind.QUERY);
             long began = System.nanoTime();
             for (int redirections = 0; ; redirections++) {
-                int port = masters.getOrDefault(key, firstPort);
+                int preferred = masters.getOrDefault(key, firstPort);
+                int port = diversions.getOrDefault(preferred, preferred);
                 try {
                     Jedis node = connections.computeIfAbsent(
                             port, any -> new Jedis(ProcessCluster.LOOPBACK, port, TIMEOUT_MILLIS));
+                    if (port != preferred) {
+                        node.asking();
+                    }
                     long value =
                             isWrite ? node.incr(key) : Long.parseLong(Objects.requireNonNullElse(node.get(key), "0"));
                     audit().answered(id, value);

@@ -9,6 +9,7 @@ import io.consenso.examples.Protocol;
 import io.consenso.partitions.Placement;
 import io.consenso.tests.processes.cluster.ProcessCluster;
 import io.consenso.tests.processes.cluster.Scenario;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,37 +35,50 @@ public final class PartitionsScenario implements Scenario {
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (ZonedNodes nodes = new ZonedNodes(launcher, protocol, data);
                 CountingLoad load = new CountingLoad(nodes)) {
-            nodes.want(THREE);
-            requireBalanced(nodes.awaitRest(THREE));
-            load.start(nodes.clientPort("a"));
             List<CountingLoad.Tally> steps = new ArrayList<>();
-            steps.add(endStep("3 nodes", load));
-
-            nodes.want(SIX);
-            requireBalanced(nodes.awaitRest(SIX));
-            steps.add(endStep("3 to 6 nodes", load));
-
-            // As in Kubernetes, the signal comes together with the new list.
-            List<LocalProcess> leaving = nodes.processes().subList(THREE.size(), SIX.size());
-            nodes.want(THREE);
-            leaving.forEach(LocalProcess::terminate);
-            requireBalanced(nodes.awaitRest(THREE));
-            nodes.await("the end of the drained nodes", () -> leaving.stream().noneMatch(LocalProcess::isRunning));
-            steps.add(endStep("6 to 3 nodes", load));
+            steps.add(found(nodes, load));
+            steps.addAll(growAndShrink(nodes, load));
 
             // Commands that are on their way to this node fail.
             nodes.process("c").kill();
             endStep("a zone is killed", load);
             steps.add(endStep("without that zone", load));
 
-            load.stop();
-            load.audit().requireLinearizable();
-            print("  linearizable: %s", load.audit().summary());
+            stopAndAudit(load);
             steps.forEach(PartitionsScenario::requireSmooth);
         }
     }
 
-    private static CountingLoad.Tally endStep(String name, CountingLoad load) throws InterruptedException {
+    /** Starts three nodes, and then the load. */
+    static CountingLoad.Tally found(ZonedNodes nodes, CountingLoad load) throws IOException, InterruptedException {
+        nodes.want(THREE);
+        requireBalanced(nodes.awaitRest(THREE));
+        load.start(nodes.clientPort("a"));
+        return endStep("3 nodes", load);
+    }
+
+    static List<CountingLoad.Tally> growAndShrink(ZonedNodes nodes, CountingLoad load)
+            throws IOException, InterruptedException {
+        nodes.want(SIX);
+        requireBalanced(nodes.awaitRest(SIX));
+        CountingLoad.Tally grown = endStep("3 to 6 nodes", load);
+
+        // As in Kubernetes, the signal comes together with the new list.
+        List<LocalProcess> leaving = nodes.processes().subList(THREE.size(), SIX.size());
+        nodes.want(THREE);
+        leaving.forEach(LocalProcess::terminate);
+        requireBalanced(nodes.awaitRest(THREE));
+        nodes.await("the end of the drained nodes", () -> leaving.stream().noneMatch(LocalProcess::isRunning));
+        return List.of(grown, endStep("6 to 3 nodes", load));
+    }
+
+    static void stopAndAudit(CountingLoad load) {
+        load.stop();
+        load.audit().requireLinearizable();
+        print("  linearizable: %s", load.audit().summary());
+    }
+
+    static CountingLoad.Tally endStep(String name, CountingLoad load) throws InterruptedException {
         CountingLoad.Tally tally = load.endStep();
         print(
                 "  %s: %d answers, %d failures, longest wait %d ms",

@@ -18,15 +18,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
 
 /** Nodes of {@code examples/kv} with partitions, in three zones. A file names the wanted ones. */
 final class ZonedNodes extends ProcessCluster<LocalProcess> {
     static final int PARTITIONS = 64;
 
-    private final Path launcher;
     private final Protocol protocol;
     private final Transport transport;
     private final PartitionClient client;
+    private Path launcher;
     private String seen = "";
 
     ZonedNodes(Path launcher, Protocol protocol, Path data) throws IOException {
@@ -58,6 +60,31 @@ final class ZonedNodes extends ProcessCluster<LocalProcess> {
                 add(new LocalProcess(id, command(id), log(id))).start();
             }
         }
+    }
+
+    /** Sets the script that starts nodes from now on. */
+    void useBuild(Path script) {
+        launcher = script;
+    }
+
+    /** Stops a node, starts it again, and waits until it is ready. */
+    void restart(String id) throws IOException, InterruptedException {
+        stop(List.of(process(id)));
+        add(new LocalProcess(id, command(id), log(id))).start();
+        awaitInfo(id, "problem:");
+    }
+
+    /** Waits until INFO has exactly this line. */
+    void awaitInfo(String id, String line) throws InterruptedException {
+        await("the line '" + line + "' in INFO of " + id, () -> {
+            requireRunning(process(id));
+            try (Jedis node = new Jedis(LOOPBACK, clientPort(id))) {
+                seen = node.info();
+            } catch (JedisException e) {
+                seen = e.toString();
+            }
+            return seen.lines().anyMatch(line::equals);
+        });
     }
 
     private List<String> command(String id) {
