@@ -56,6 +56,9 @@ public final class Node implements AutoCloseable {
     /** The replicas that have started. Needs no lock, because the storage and virtual threads read it. */
     private final Map<String, Replica> running = new ConcurrentHashMap<>();
 
+    /** The groups and records that the storage had at the start, without the groups that were in use since. */
+    private final Set<String> unused = ConcurrentHashMap.newKeySet();
+
     /** The groups in use, in the order of their starts. Guarded by this, like the fields below. */
     private final Set<String> groups = new LinkedHashSet<>();
 
@@ -113,12 +116,22 @@ public final class Node implements AutoCloseable {
                     log.close();
                 }
             });
+            node.unused.addAll(storedGroups(opened));
             opened.onSnapshotNeeded(node::snapshotNeeded);
             opened.onCompactionAdvised(node::compactionAdvised);
             return node;
         } catch (Throwable t) {
             transport.close();
             throw t;
+        }
+    }
+
+    private static List<String> storedGroups(Storage storage) {
+        try {
+            return storage.groups();
+        } catch (RuntimeException e) {
+            // Only partitions need a storage that can list its groups, and their start reports the failure.
+            return List.of();
         }
     }
 
@@ -252,10 +265,18 @@ public final class Node implements AutoCloseable {
         if (!groups.add(group)) {
             throw new IllegalStateException("the replica of group '" + group + "' is not closed");
         }
+        unused.remove(group);
     }
 
     /** Closes the replica if the node was closed while it started. */
     void started(String group, Replica replica) {
+        // No refusal, because the application may start the partitions too.
+        if (unused.contains(group + ".node")) {
+            LOG.warn(
+                    "{} also has partitions of the same name as the group '{}', which does not contain their data",
+                    self(),
+                    group);
+        }
         if (replica.servesClients() && !isBorrowing) {
             directory.add(group);
         }
@@ -284,6 +305,10 @@ public final class Node implements AutoCloseable {
         } catch (IOException e) {
             LOG.error("{}: closing the storage failed", self(), e);
         }
+    }
+
+    Set<String> unused() {
+        return unused;
     }
 
     NodeResources resources() {

@@ -15,10 +15,12 @@ import io.consenso.runtime.internal.node.NodeResources;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -33,14 +35,35 @@ public final class NodeAccess {
     private static final long WRITE_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
     private final NodeResources resources;
+    private final Set<String> unused;
 
     public NodeAccess(Node node) {
         resources = node.resources();
+        unused = node.unused();
     }
 
     /** Returns {@link Storage#groups}. The names of records are among them. */
     public List<String> storedGroups() {
         return resources.storage().groups();
+    }
+
+    /** Returns whether the node has found this group at its start, and has not run, removed or retired it since. */
+    public boolean isUnused(String group) {
+        return unused.contains(group);
+    }
+
+    /** Returns whether anything was written to a stored group. A storage also lists groups that were only read. */
+    public boolean hasData(String group) {
+        try {
+            return resources.storage().log(group).hardState().isPresent();
+        } catch (UncheckedIOException damaged) {
+            return true;
+        }
+    }
+
+    /** Declares that the application has given up the group on purpose. Its data stays. */
+    public void retire(String group) {
+        unused.remove(group);
     }
 
     /** Returns whether this hard state belongs to a record, and not to a group. */

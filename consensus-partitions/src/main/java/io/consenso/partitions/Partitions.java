@@ -303,6 +303,9 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
          * Starts the replicas that the node has stored. Waits neither for other nodes nor for the source. What only they can show,
          * such as too few nodes or zones, appears in {@link Partitions#health} and {@link Partitions#advice}, and changes nothing.
          *
+         * <p>The partitions are not founded while a wanted node has the data of a group with their name, unless the
+         * application starts that group too. They would begin empty, and hide that data.
+         *
          * @param wanted names all nodes, at most 1,000
          * @throws IllegalStateException if a required setting is missing, if the node runs these partitions already, or if
          *     the factory returns no new object

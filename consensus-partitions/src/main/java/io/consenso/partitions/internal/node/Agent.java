@@ -108,8 +108,8 @@ final class Agent {
         Lanes.repeat(lane, settings.intervalNanos(), this::tick);
     }
 
-    void assign(Optional<Identity> directory, Assignment assignment) {
-        desired.assign(directory, assignment);
+    void assign(Optional<Identity> directory, long setId, Assignment assignment) {
+        desired.assign(directory, setId, assignment);
         wake();
     }
 

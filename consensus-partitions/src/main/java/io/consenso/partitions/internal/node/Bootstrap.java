@@ -15,12 +15,14 @@ import io.consenso.partitions.proto.Hello;
 import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.NodeEntry;
 import io.consenso.partitions.proto.NodeState;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Founds the directory, or continues it from a backup, on a node that follows none. Lane of the channel only.
@@ -56,13 +58,16 @@ final class Bootstrap {
         Predicate<Holding> hasGroup =
                 holding -> holding.getStage() == Holding.Stage.MEMBER || holding.getStage() == Holding.Stage.OUTSIDE;
         boolean holdsDirectory = held.stream().anyMatch(isDirectory.and(hasGroup.or(isBackup)));
+        boolean hasUnusedGroup = store.hasUnusedGroup();
         return hello.addAllPromised(store.record().getPromisedList())
+                .setSetId(store.record().getSetId())
+                .setHasUnusedGroup(hasUnusedGroup)
                 .setKnowsDirectory(holdsDirectory
                         || store.record().hasDirectory()
                         || held.stream().anyMatch(hasGroup))
                 .setHoldsDirectory(holdsDirectory)
                 .setHasBackups(held.stream().anyMatch(isBackup))
-                .setMayFound(settings.autopilots().mayFound());
+                .setMayFound(settings.autopilots().mayFound() && !hasUnusedGroup);
     }
 
     void onHello(String from, Hello hello) {
@@ -89,14 +94,14 @@ final class Bootstrap {
     }
 
     /** Takes the next step. Returns what this node waits for. */
-    Advice proceed(WantedList list, Hello own, long nowNanos) {
+    Advice proceed(WantedList list, Hello own, Collection<Hello> unwanted, long nowNanos) {
         answers.values()
                 .removeIf(answer -> nowNanos - answer.getAskedAtNanos() > settings.freshNanos()
                         || nowNanos - answer.getAskedAtNanos() < 0);
         SortedMap<String, Hello> all = new TreeMap<>(answers);
         all.put(self, own);
-        if (own.getHoldsDirectory() && isDirectoryRestored()) {
-            return blocker(list, all).orElseGet(() -> restore(list));
+        if (isDirectoryRestored()) {
+            return blocker(list, all).orElseGet(() -> restore(list, continuedSet(list, all, unwanted)));
         } else if (hasMetDirectory || own.getKnowsDirectory()) {
             return Advice.expected(
                     "the directory has no leader that this node can reach, so nothing moves. Start its nodes. If most of them"
@@ -129,12 +134,31 @@ final class Bootstrap {
                                 + ", which may have data; start all wanted members")));
     }
 
-    private Advice restore(WantedList list) {
-        List<String> others = answers.entrySet().stream()
-                .filter(node ->
-                        node.getValue().getHoldsDirectory() || node.getValue().hasLeader())
+    /**
+     * Returns the id of the set that a restored directory continues: that of this node, or else of the wanted nodes. If
+     * all of them are empty, they replace the nodes that ask them for a directory. 0 begins a new set.
+     */
+    private long continuedSet(WantedList list, Map<String, Hello> all, Collection<Hello> unwanted) {
+        long id = store.record().getFounded()
+                ? SetIds.of(store.record()).getId()
+                : SetIds.prevailing(list.members().keySet().stream()
+                        .flatMap(node -> Stream.ofNullable(all.get(node)))
+                        .toList());
+        return id != 0
+                ? id
+                : SetIds.prevailing(
+                        unwanted.stream().filter(hello -> !hello.hasLeader()).toList());
+    }
+
+    private static List<String> nodesWhere(Map<String, Hello> hellos, Predicate<Hello> test) {
+        return hellos.entrySet().stream()
+                .filter(node -> test.test(node.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private Advice restore(WantedList list, long setId) {
+        List<String> others = nodesWhere(answers, hello -> hello.getHoldsDirectory() || hello.hasLeader());
         String address = list.members().get(self);
         if (address == null) {
             return Advice.fault("has a restored directory, but is not among the wanted members");
@@ -142,7 +166,7 @@ final class Bootstrap {
             return Advice.fault(
                     "does not use its restored directory, because " + others + " have one; move the wrong one aside");
         }
-        begin(List.of(Channel.entry(self, address)), false);
+        begin(List.of(Channel.entry(self, address)), false, setId);
         return Advice.expected("continues the directory from its backup");
     }
 
@@ -157,8 +181,15 @@ final class Bootstrap {
             return Advice.fault(blocker.get());
         } else if (!all.values().stream().allMatch(Hello::getMayFound)
                 && all.values().stream().noneMatch(Hello::getHasBackups)) {
+            List<String> withGroup = nodesWhere(all, Hello::getHasUnusedGroup);
             return Advice.fault(
-                    "may not found the partitions; start the nodes that have the data, restore a backup, or allow founding");
+                    withGroup.isEmpty()
+                            ? "may not found the partitions; start the nodes that have the data, restore a backup, or allow founding"
+                            : withGroup + " have the data of the group '"
+                                    + settings.names().set()
+                                    + "', but partitions of that name would begin empty. Run that group again, give the partitions"
+                                    + " another name, and copy the state with commands. If you no longer need the group, delete it"
+                                    + " with consenso remove-group");
         } else if (all.values().stream().allMatch(hello -> hello.getPromisedCount() == 0)) {
             if (list.members().firstKey().equals(self)) {
                 agent.promise(planner.directory(List.of(), settings.copies()).stream()
@@ -174,13 +205,13 @@ final class Bootstrap {
         }
         List<String> founders = promised.stream().map(NodeEntry::getId).toList();
         if (founders.contains(self)) {
-            begin(promised, true);
+            begin(promised, true, 0);
         }
         return Advice.expected("waits until " + founders + " have founded the directory")
                 .withLastResort("If one of them is gone, " + START_OVER);
     }
 
-    private void begin(List<NodeEntry> founders, boolean mayFound) {
+    private void begin(List<NodeEntry> founders, boolean mayFound, long setId) {
         if (!hasBegun) {
             hasBegun = true;
             Duty.Builder duty = Duty.newBuilder()
@@ -189,6 +220,7 @@ final class Bootstrap {
                     .setMayFound(mayFound);
             agent.assign(
                     Optional.empty(),
+                    setId,
                     Assignment.newBuilder()
                             .addDuties(duty)
                             .addAllNodes(founders)

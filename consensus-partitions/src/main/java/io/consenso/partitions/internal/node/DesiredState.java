@@ -28,7 +28,7 @@ final class DesiredState {
     private final LocalStore store;
     private final LocalReplicas replicas;
     private final Inventory inventory;
-    private volatile Received received = new Received(Optional.empty(), Assignment.getDefaultInstance());
+    private volatile Received received = new Received(Optional.empty(), 0, Assignment.getDefaultInstance());
     private volatile List<NodeEntry> promised = List.of();
     private volatile List<Conflict> conflicts;
     private volatile Map<Integer, Duty> duties = Map.of();
@@ -46,7 +46,7 @@ final class DesiredState {
     private Map<String, String> addresses = Map.of();
 
     /** @param directory empty if this node has made the assignment itself, to found or restore the directory */
-    private record Received(Optional<Identity> directory, Assignment assignment) {}
+    private record Received(Optional<Identity> directory, long setId, Assignment assignment) {}
 
     DesiredState(LocalStore store, LocalReplicas replicas, Inventory inventory) {
         this.store = store;
@@ -56,8 +56,8 @@ final class DesiredState {
         missingCopy = store.loss().map(loss -> loss + ", and waits until the directory has checked its copies");
     }
 
-    void assign(Optional<Identity> directory, Assignment assignment) {
-        received = new Received(directory, assignment);
+    void assign(Optional<Identity> directory, long setId, Assignment assignment) {
+        received = new Received(directory, setId, assignment);
     }
 
     void promise(List<NodeEntry> founders) {
@@ -101,6 +101,10 @@ final class DesiredState {
         try {
             store.promise(promised);
             store.keep(conflicts);
+            Map.Entry<Integer, HeldReplica> copy = replicas.all().firstEntry();
+            if (copy != null && !store.record().getUpgraded()) {
+                store.onVersion(copy.getValue().replica().status().version());
+            }
             store.hold(inventory.members());
             List<Integer> concerned = latest == applied ? List.of() : apply(latest);
             applied = latest;
@@ -113,6 +117,7 @@ final class DesiredState {
     }
 
     private List<Integer> apply(Received latest) throws IOException {
+        store.join(latest.setId());
         Assignment assignment = latest.assignment();
         Map<Integer, Duty> next = new TreeMap<>();
         assignment.getDutiesList().forEach(duty -> next.put(duty.getPartition(), duty));

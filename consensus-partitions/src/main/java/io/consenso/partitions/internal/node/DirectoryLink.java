@@ -15,20 +15,23 @@ import io.consenso.partitions.internal.base.WantedList;
 import io.consenso.partitions.internal.directory.Controller;
 import io.consenso.partitions.internal.directory.DirectoryMachine;
 import io.consenso.partitions.proto.Hello;
+import io.consenso.partitions.proto.Located;
 import io.consenso.partitions.proto.NodeEntry;
 import io.consenso.partitions.proto.NodeRecord;
 import io.consenso.partitions.proto.NodeState;
 import io.consenso.partitions.proto.Packet;
 import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.Report;
+import io.consenso.partitions.proto.SetIdentity;
 import io.consenso.runtime.NodeAccess;
 import io.consenso.spi.Host;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -58,7 +61,8 @@ final class DirectoryLink {
     /** The nodes that have got a report in this interval. */
     private final Set<PeerId> tried = new HashSet<>();
 
-    private final Set<PeerId> unwanted = new TreeSet<>();
+    /** The last hello of each of the {@link #unwanted()} nodes. */
+    private final Map<PeerId, Hello> unwanted = new TreeMap<>();
 
     private Optional<Leading> leading = Optional.empty();
     private volatile Optional<PeerId> leader = Optional.empty();
@@ -129,7 +133,7 @@ final class DirectoryLink {
      * partitions.
      */
     Set<PeerId> unwanted() {
-        return unwanted;
+        return unwanted.keySet();
     }
 
     /** Returns whether this node follows a directory, or has heard of one. */
@@ -218,7 +222,7 @@ final class DirectoryLink {
             sendHello(list.members().keySet());
         }
         sendHello(directory.stream().map(node -> channel.connect(node).value()).toList());
-        Advice awaited = bootstrap.proceed(list, hello().build(), host.nanoTime());
+        Advice awaited = bootstrap.proceed(list, hello().build(), unwanted.values(), host.nanoTime());
         advice = Optional.of(foreignLeader
                 .map(other -> Advice.fault(other + " leads another directory than the one that " + self
                         + " follows. Check the wanted members. To join that one, which lacks the commands of this one,"
@@ -272,8 +276,8 @@ final class DirectoryLink {
         if (hello.getKnowsDirectory()
                 && !reader.get().members().containsKey(from.value())
                 && unwanted.size() < UNWANTED_MAX) {
-            unwanted.add(
-                    channel.connect(Channel.entry(from.value(), hello.getState().getAddress())));
+            unwanted.put(
+                    channel.connect(Channel.entry(from.value(), hello.getState().getAddress())), hello);
         }
         if (!hello.getAnswer()) {
             Hello.Builder answer = hello().setAnswer(true).setAskedAtNanos(hello.getAskedAtNanos());
@@ -306,9 +310,12 @@ final class DirectoryLink {
     void onReport(PeerId from, Report report) {
         updateController();
         if (leading.isPresent()) {
-            channel.send(
-                    from,
-                    Packet.newBuilder().setReply(leading.get().controller().onReport(from.value(), report)));
+            Reply.Builder reply = leading.get().controller().onReport(from.value(), report);
+            // This node cannot speak for the set of a directory that it has left.
+            SetIdentity.Builder set =
+                    store.isCurrentOrLater(reply.getDirectory()) ? SetIds.of(store.record()) : SetIdentity.newBuilder();
+            reply.setSet(set.setDirectoryId(reply.getDirectory().getGroupId()));
+            channel.send(from, Packet.newBuilder().setReply(reply));
         } else if (from.equals(self)) {
             leader = leader.filter(known -> !known.equals(self));
         } else {
@@ -320,7 +327,8 @@ final class DirectoryLink {
         boolean isRecent = reply.getSequence() - answered > 0 && sequence - reply.getSequence() >= 0;
         if (!isRecent || !leader.orElse(from).equals(from)) {
             return;
-        } else if (!store.accepts(reply.getDirectory())) {
+        } else if (!store.isCurrentOrLater(reply.getDirectory()) || !SetIds.matches(store.record(), reply)) {
+            // Without the ticket of this reply, the reports of this node have no effect there.
             foreignLeader = Optional.of(from);
             refusal = Optional.of(from + " leads another directory");
             return;
@@ -337,12 +345,17 @@ final class DirectoryLink {
         advice = refusal.map(Advice::fault).or(() -> line(reply.getAdvice()).map(Advice::expected));
         if (reply.hasAssignment()) {
             assignmentVersion = reply.getAssignmentVersion();
-            agent.assign(Optional.of(reply.getDirectory()), reply.getAssignment());
+            agent.assign(Optional.of(reply.getDirectory()), reply.getSet().getId(), reply.getAssignment());
         }
         if (isNewLeader) {
             tried.remove(from);
             report(from);
         }
+    }
+
+    /** Returns whether calls may follow this answer. They leave the set only if a restore has replaced all its data. */
+    boolean mayRouteBy(Located answer) {
+        return answer.getSet().getId() == 0 || agent.isReplaced() || SetIds.matches(store.record(), answer.getSet());
     }
 
     private static Optional<String> line(String text) {

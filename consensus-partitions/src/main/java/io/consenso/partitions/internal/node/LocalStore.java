@@ -3,7 +3,9 @@
 package io.consenso.partitions.internal.node;
 
 import io.consenso.Bytes;
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.Version;
 import io.consenso.partitions.internal.base.Identities;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.internal.base.Names;
@@ -24,12 +26,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /** What a node has stored of the partitions, and its {@link NodeRecord}. Any thread reads; the lane of the agent writes. */
 final class LocalStore {
+    private static final Logger LOG = ForeignText.logger(LocalStore.class);
+    private static final int LIBRARY_OF_0_4 = 4;
+
     private final Settings settings;
     private final NodeAccess access;
     private final SortedSet<Integer> found = new TreeSet<>();
+    private final boolean hadGroup;
     private volatile NodeRecord record;
     private volatile Map<Integer, Confirmation> confirmed;
 
@@ -63,6 +70,15 @@ final class LocalStore {
         lost.removeAll(found);
         lost.addAll(record.getLostList());
         record = record.toBuilder().clearLost().addAllLost(lost).build();
+        hadGroup = access.isUnused(settings.names().set())
+                && access.hasData(settings.names().set());
+        if (hadGroup) {
+            LOG.warn(
+                    "{} also has the data of the group '{}', which the partitions of that name do not contain."
+                            + " If you no longer need it, delete it with consenso remove-group",
+                    self,
+                    settings.names().set());
+        }
     }
 
     private void requireLayout(PeerId self, Layout stored) {
@@ -81,6 +97,11 @@ final class LocalStore {
     /** Returns the partitions that the storage had at the start. */
     SortedSet<Integer> foundAtStart() {
         return found;
+    }
+
+    /** Returns whether the storage has a group with the name of the partitions, which the application has not started. */
+    boolean hasUnusedGroup() {
+        return hadGroup && access.isUnused(settings.names().set());
     }
 
     /** Returns why the storage may lack a copy. */
@@ -109,12 +130,26 @@ final class LocalStore {
         return confirmed;
     }
 
-    /** Returns whether this node takes assignments from the directory: its own, or one that an operator has put in its place. */
-    boolean accepts(Identity directory) {
+    /** Returns whether the directory is that of this node, or has a history that could replace it. See also {@link SetIds}. */
+    boolean isCurrentOrLater(Identity directory) {
         NodeRecord now = record;
         return !now.hasDirectory()
                 || !Identities.differ(directory, now.getDirectory())
                 || Identities.isNewHistory(directory, now.getFormerDirectoriesList());
+    }
+
+    /** Stores the id of the set, unless it is 0. */
+    void join(long setId) throws IOException {
+        if (setId != 0) {
+            save(record.toBuilder().setSetId(setId).build());
+        }
+    }
+
+    /** Stores that the set has left 0.4 behind. After a restart, a copy may show its version only once it has a leader. */
+    void onVersion(Version ofCopy) throws IOException {
+        if (ofCopy.library() > LIBRARY_OF_0_4) {
+            save(record.toBuilder().setUpgraded(true).build());
+        }
     }
 
     /** Binds this node to one set of founders of the directory, for good. */

@@ -21,6 +21,7 @@ record Lookups(
     void onLookup(PeerId from, Lookup lookup) {
         Located.Builder answer = Located.newBuilder()
                 .setSelf(channel.transport().self().value())
+                .setSet(SetIds.of(store.record()))
                 .addAllDirectory(agent.desired().assignment().getDirectoryList());
         if (store.record().getFounded()) {
             answer.setLayout(store.record().getLayout());

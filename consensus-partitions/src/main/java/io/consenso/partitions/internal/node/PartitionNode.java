@@ -234,7 +234,9 @@ public final class PartitionNode {
                 lookups.passOn(packet.getPlacementReply());
             } else if (packet.hasLocated()) {
                 agent.onLocated(packet.getLocated());
-                router.onPacket(from, packet);
+                if (link.mayRouteBy(packet.getLocated())) {
+                    router.onPacket(from, packet);
+                }
             } else if (packet.hasPlacementReply()) {
                 router.onPacket(from, packet);
             } else {

@@ -13,6 +13,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.kubernetes.StatefulSetMembers;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -130,7 +131,9 @@ final class MemberGroups extends Groups {
     private Node open(Storage storage, NettyOptions network, NodeOptions limits) {
         try {
             requireNoRenaming(((RocksStorage) storage).groups());
-            return Node.start(NettyTransport.bind(network), self -> storage, limits);
+            Node started = Node.start(NettyTransport.bind(network), self -> storage, limits);
+            settings.properties().retiredGroups().forEach(new NodeAccess(started)::retire);
+            return started;
         } catch (BindException e) {
             throw closing(
                     storage,
