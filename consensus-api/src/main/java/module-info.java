@@ -62,6 +62,8 @@ module io.consenso.api {
             io.consenso.storage.rocksdb;
     exports io.consenso.internal.query to
             io.consenso.storage.rocksdb;
+    exports io.consenso.internal.version to
+            io.consenso.partitions;
     exports io.consenso.runtime;
     exports io.consenso.runtime.internal.core to
             io.consenso.testkit;

@@ -85,6 +85,8 @@ public interface GroupAdmin {
      *
      * <p>The call is refused while the members change, or if a member does not answer, is not ready, or has an older build
      * than another one. The message names these members. After {@link ConsensusException.OutcomeUnknown}, repeat the call.
+     *
+     * <p>For a partition, these conditions apply to all wanted nodes. The other partitions and the directory then follow it.
      */
     default CompletableFuture<Version> raiseVersion() {
         return CompletableFuture.failedFuture(

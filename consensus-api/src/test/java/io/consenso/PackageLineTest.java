@@ -39,6 +39,7 @@ class PackageLineTest {
             "io.consenso.internal.json",
             "io.consenso.internal.metrics",
             "io.consenso.internal.query",
+            "io.consenso.internal.version",
             "io.consenso.internal.memory",
             "io.consenso.engine.proto..",
             "io.consenso.engine",

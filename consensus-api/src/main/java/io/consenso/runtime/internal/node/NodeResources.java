@@ -3,12 +3,15 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.PeerId;
+import io.consenso.internal.version.VersionCeiling;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -25,6 +28,7 @@ public final class NodeResources {
     private final AtomicInteger awakeGroups = new AtomicInteger();
     private final AtomicInteger waitingLeaders = new AtomicInteger();
     private final Optional<SharedBandwidth> snapshotBandwidth;
+    private final List<VersionCeiling> ceilings = new CopyOnWriteArrayList<>();
 
     public NodeResources(
             AddressBook addresses,
@@ -91,6 +95,11 @@ public final class NodeResources {
     /** Returns the limit for the snapshots that all groups send, if there is one. */
     public Optional<SharedBandwidth> snapshotBandwidth() {
         return snapshotBandwidth;
+    }
+
+    /** Returns the modifiable list in which a starting replica looks for a ceiling that covers its group. */
+    public List<VersionCeiling> versionCeilings() {
+        return ceilings;
     }
 
     public PeerId self() {

@@ -173,8 +173,10 @@ public final class VersionAgreement {
      * @param isEmpty whether the group has had no command
      * @param isManual whether this replica waits for the operator
      * @param approved the limit if any member waits for the operator
+     * @param limit the highest version to propose, even in a new group
      */
-    Optional<Version> next(Version group, Membership membership, boolean isEmpty, boolean isManual, Version approved) {
+    Optional<Version> next(
+            Version group, Membership membership, boolean isEmpty, boolean isManual, Version approved, Version limit) {
         awaitsReplay = false;
         Version reached = isRefused ? group : group.union(proposed);
         // A new group has no former build to go back to.
@@ -182,10 +184,10 @@ public final class VersionAgreement {
         if (!isNew) {
             endFounding();
         }
-        if (reached.includes(own) || (isManual && !isNew && reached.includes(approved))) {
+        if (reached.includes(own.common(limit)) || (isManual && !isNew && reached.includes(approved))) {
             return Optional.empty();
         }
-        Version common = common(group, membership);
+        Version common = common(group, membership).common(group.union(limit));
         endFounding();
         List<PeerId> others = membership.members().keySet().stream()
                 .filter(peer -> !peer.equals(self))

@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.internal.version.VersionCeiling;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.StoredState;
@@ -23,10 +24,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a leader log a higher version that all members support, and the identity of the group. Every replica copies both
- * into its hard state once it has applied them.
+ * into its hard state once it has applied them. A {@link VersionCeiling} may hold the version back.
  */
 public final class VersionProposals extends LoopTask implements EnvelopeFields {
     /** A new history needs this version for its first entry, which cannot wait for the operator. */
@@ -42,6 +44,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     private final RaiseRequests requests;
     private final BooleanSupplier isChangingMembers;
     private final BooleanSupplier mayRaise;
+    private final @Nullable VersionCeiling ceiling;
+    private final Runnable onCeiling = this::announceApart;
+    private boolean isListening;
 
     /** Commands wait while this leader cannot tell whether it must log the beginning of a history before them. */
     private final Holds.Hold newHistory;
@@ -69,6 +74,10 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
         apply = loop.apply();
         stored = loop.log().stored();
         identity = new IdentityProposal(loop.context());
+        ceiling = loop.context().node().versionCeilings().stream()
+                .filter(each -> each.covers(loop.context().group()))
+                .findFirst()
+                .orElse(null);
         newHistory = loop.holds().create("the beginning of a new history", Holds.Scope.COMMANDS);
     }
 
@@ -109,6 +118,15 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
         return pollWhile(newHistory.isTaken() || !requests.isEmpty(), nowNanos);
     }
 
+    /** Listens from the first run on, because no {@link #onStop} follows a failed start. */
+    @Override
+    protected void beforeInputs() {
+        if (ceiling != null && !isListening) {
+            isListening = true;
+            ceiling.addListener(onCeiling);
+        }
+    }
+
     @Override
     protected void beforeProposals(long nowNanos) {
         boolean knowsVersion = apply.hasAppliedInheritedLog();
@@ -119,7 +137,11 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
                 && (precedesCommands || initial.isWaiting() || !isChangingMembers.getAsBoolean());
         newHistory.set(precedesCommands && !isUpToDate);
         if (!requests.isEmpty()) {
-            requests.advance(ownObstacle(), nowNanos);
+            requests.advance(
+                    Optional.ofNullable(ceiling)
+                            .flatMap(VersionCeiling::obstacle)
+                            .or(this::ownObstacle),
+                    nowNanos);
         }
         if (isUpToDate) {
             proposeIfDue(isUrgent ? requests.approved().union(WITH_IDENTITY) : requests.approved());
@@ -143,10 +165,17 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
                         "the leader " + loop.context().self() + " is not ready, or knows of replicas that differ");
     }
 
-    private void proposeIfDue(Version approved) {
+    private void proposeIfDue(Version requested) {
+        Version approved = ceiling == null ? requested : requested.union(ceiling.limit());
+        Version limit = ceiling == null ? loop.context().version() : approved;
         Optional<Version> raised = mayRaise.getAsBoolean()
                 ? versions.next(
-                        apply.version(), loop.progress().membership(), initial.isEmpty(), waitsForOperator(), approved)
+                        apply.version(),
+                        loop.progress().membership(),
+                        initial.isEmpty(),
+                        waitsForOperator(),
+                        approved,
+                        limit)
                 : Optional.empty();
         Version version = raised.orElse(apply.version());
         Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
@@ -159,6 +188,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     @Override
     protected void beforeMessages(Ready<?> ready, long nowNanos) {
         stored.raise(apply.version());
+        if (ceiling != null) {
+            ceiling.onLogged(stored.version());
+        }
         stored.identify(loop.context().identity().groupId());
     }
 
@@ -191,6 +223,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     @Override
     protected void onStop(ConsensusException.Halted reason) {
         requests.abandon();
+        if (ceiling != null) {
+            ceiling.removeListener(onCeiling);
+        }
     }
 
     @Override
