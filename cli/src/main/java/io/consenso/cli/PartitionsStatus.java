@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the nodes
  * @param copies null if the directory does not answer
+ * @param version null if the directory does not report it
  * @param partitions by number; empty until they are founded
  */
 record PartitionsStatus(
@@ -35,6 +36,7 @@ record PartitionsStatus(
         @Nullable Integer copies,
         List<Move> moves,
         List<String> advice,
+        VersionText.@Nullable OfPartitions version,
         GroupStatus directory,
         List<GroupStatus> partitions)
         implements StatusReport {
@@ -122,6 +124,7 @@ record PartitionsStatus(
                 picture.map(Picture::getCopies).orElse(null),
                 picture.map(PartitionsStatus::movesIn).orElse(List.of()),
                 picture.map(known -> List.copyOf(known.getAdviceList())).orElse(List.of()),
+                picture.flatMap(VersionText.OfPartitions::in).orElse(null),
                 directory,
                 partitions);
     }
@@ -195,6 +198,7 @@ record PartitionsStatus(
                         .toList()));
         lines.add(summary());
         lines.add(directoryLine());
+        Optional.ofNullable(version).flatMap(VersionText.OfPartitions::line).ifPresent(lines::add);
         lines.addAll(VersionText.lines(partitions.stream()
                 .flatMap(partition -> partition.members().stream())
                 .toList()));

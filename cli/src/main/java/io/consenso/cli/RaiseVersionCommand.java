@@ -8,7 +8,7 @@ import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.client.Admin;
 import picocli.CommandLine.Command;
 
-/** Raises the version of a group, or of each partition and their directory. */
+/** Raises the version of a group, or of all partitions and their directory. */
 @Command(name = "raise-version", description = "Raises the version to that of the builds; ends the way back.")
 final class RaiseVersionCommand extends GroupCommand {
     @Override
@@ -19,6 +19,9 @@ final class RaiseVersionCommand extends GroupCommand {
 
     @Override
     int runOnAll(RemotePartitions partitions) {
+        // The first partition decides for all, so a refusal changes nothing. The other calls wait until they have
+        // followed.
+        partitions.admin(0).raiseVersion().join();
         int code =
                 printOutcomes(partitions, admin -> sentence(admin.raiseVersion().join()));
         if (code == 0) {

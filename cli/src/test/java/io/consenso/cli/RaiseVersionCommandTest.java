@@ -69,7 +69,8 @@ class RaiseVersionCommandTest {
             nodes.options.libraryVersion(library).version(2).autoRaiseVersion(false);
             nodes.found("a");
 
-            assertThat(nodes.run(0, "status @a")).contains("in effect: 1 (library 4)");
+            assertThat(nodes.run(0, "status @a"))
+                    .contains("in effect: 1 (library 4)", "The partitions keep version 1 (library 4): ");
             assertThat(nodes.run(0, "status @a --group orders.directory")).contains("in effect: 1 (library 4)");
             assertThat(nodes.run(0, "raise-version @a")).startsWith("Partitions 0-3: the version is raised to 2");
             assertThat(nodes.run(0, "status @a --group orders.directory --json"))

@@ -5,9 +5,11 @@ package io.consenso.partitions;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
+import io.consenso.Version;
 import io.consenso.client.Client;
 import io.consenso.partitions.internal.base.Identities;
 import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Versions;
 import io.consenso.partitions.proto.Picture;
 import java.util.HashMap;
 import java.util.List;
@@ -67,6 +69,21 @@ public final class Placement {
     /** Returns how many copies each partition should have. */
     public int copies() {
         return picture.getCopies();
+    }
+
+    /**
+     * Returns the highest version that a partition or the directory has logged, and so the one that a build must support.
+     * The result is empty if the leader of the directory runs Consenso 0.4.
+     */
+    public Optional<Version> version() {
+        return picture.hasVersion()
+                ? Optional.of(Versions.decode(picture.getVersion().getLogged()))
+                : Optional.empty();
+    }
+
+    /** Returns a line for operators that says why the version stays below that of the newest build, if it does. */
+    public Optional<String> versionAdvice() {
+        return Versions.heldBack(picture.getVersion());
     }
 
     /** Returns the name of the hash of {@link PartitionCalls#partitionOf}. */

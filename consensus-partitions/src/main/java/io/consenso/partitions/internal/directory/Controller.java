@@ -58,6 +58,7 @@ public final class Controller {
     private final Host host;
     private final String self;
     private final Reports reports;
+    private final VersionMonitor versions;
     private final Map<String, Versioned> assignments = new HashMap<>();
     private long lastVersion;
     private long listSinceNanos;
@@ -93,6 +94,7 @@ public final class Controller {
         host = replica.node().host();
         self = replica.node().self().value();
         reports = new Reports(settings, host);
+        versions = new VersionMonitor(settings, self, reports);
         lastVersion = host.random().nextLong();
         listSinceNanos = host.nanoTime();
     }
@@ -117,7 +119,8 @@ public final class Controller {
         if (own != null && own.version() != report.getAssignmentVersion()) {
             reply.setAssignmentVersion(own.version()).setAssignment(own.assignment());
         }
-        overview.ifPresent(known -> reply.setAdvice(String.join("; ", known.advice())));
+        overview.ifPresent(known -> reply.setAdvice(String.join("; ", versions.withAdvice(known.advice()))));
+        reply.setVersion(versions.version());
         return reply.setSequence(report.getSequence()).setDirectory(identity());
     }
 
@@ -131,11 +134,12 @@ public final class Controller {
 
     /** Returns the placement, once the nodes have had the time to report. */
     public Optional<Picture> picture() {
-        return overview.map(Overview::picture);
+        return overview.map(Overview::picture).map(versions::addTo);
     }
 
     /** Decides, if anything has changed. */
     public void tick() {
+        versions.update(lists.get(), machine.table(), host.nanoTime());
         if (isProposing || isClosed || refusal(self, settings.layout()).isPresent()) {
             return;
         } else if (!isCurrent) {

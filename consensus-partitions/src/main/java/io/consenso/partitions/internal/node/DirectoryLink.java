@@ -55,6 +55,7 @@ final class DirectoryLink {
     private final LocalReplicas replicas;
     private final Agent agent;
     private final ListReader reader;
+    private final LocalVersion version;
     private final Bootstrap bootstrap;
     private final HistoryGuard historyGuard;
 
@@ -88,7 +89,8 @@ final class DirectoryLink {
             LocalStore store,
             LocalReplicas replicas,
             Agent agent,
-            ListReader reader) {
+            ListReader reader,
+            LocalVersion version) {
         this.settings = settings;
         this.channel = channel;
         this.host = host;
@@ -96,6 +98,7 @@ final class DirectoryLink {
         this.replicas = replicas;
         this.agent = agent;
         this.reader = reader;
+        this.version = version;
         self = channel.transport().self();
         bootstrap = new Bootstrap(settings, self, store, agent);
         historyGuard = new HistoryGuard(settings, self.value(), store, replicas, agent);
@@ -165,6 +168,7 @@ final class DirectoryLink {
         });
         if (++missedReplies > MISSED_REPLIES_MAX) {
             leader = Optional.empty();
+            version.onNoLeader();
         }
         isLongSilent = missedReplies * settings.intervalNanos() > settings.graceNanos();
         leader.ifPresentOrElse(this::report, this::search);
@@ -242,6 +246,7 @@ final class DirectoryLink {
         NodeState.Builder state = NodeState.newBuilder()
                 .setLayout(settings.layout())
                 .setCopies(settings.copies())
+                .setVersion(version.describe())
                 .setZone(settings.zone())
                 .setAddress(channel.transport().address())
                 .setList(reader.get().digest())
@@ -343,6 +348,7 @@ final class DirectoryLink {
         unwanted.clear();
         refusal = line(reply.getRefusal());
         advice = refusal.map(Advice::fault).or(() -> line(reply.getAdvice()).map(Advice::expected));
+        version.onReply(reply);
         if (reply.hasAssignment()) {
             assignmentVersion = reply.getAssignmentVersion();
             agent.assign(Optional.of(reply.getDirectory()), reply.getSet().getId(), reply.getAssignment());

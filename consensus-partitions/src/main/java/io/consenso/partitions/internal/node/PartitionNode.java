@@ -52,6 +52,7 @@ public final class PartitionNode {
     private final Channel channel;
     private final ListReader reader;
     private final Agent agent;
+    private final LocalVersion version;
     private final DirectoryLink link;
     private final Lookups lookups;
     private final WaitLog waits;
@@ -78,7 +79,8 @@ public final class PartitionNode {
                 node.transport(), host.lane(settings.names().set() + "-partitions"), settings.names(), true);
         reader = new ListReader(settings, wanted, node, replicas::addNode);
         agent = new Agent(settings, node, channel, store, replicas);
-        link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader);
+        version = new LocalVersion(settings, access);
+        link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader, version);
         lookups = new Lookups(channel, store, replicas, agent, reader, link);
         waits = new WaitLog(LOG, name, Level.INFO, QUIET_NANOS, settings.intervalNanos());
         health = new NodeHealth(
@@ -209,6 +211,7 @@ public final class PartitionNode {
         channel.lane().close();
         reader.close();
         agent.close();
+        version.close();
     }
 
     /** Takes the packets that a remote client may send. */

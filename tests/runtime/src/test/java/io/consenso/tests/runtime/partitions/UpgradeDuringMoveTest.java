@@ -146,7 +146,7 @@ class UpgradeDuringMoveTest extends PartitionedTest {
         assertEnds(load);
     }
 
-    /** A partition rises with its own holders, so the rollout may not have reached the node to which it moves. */
+    /** A node with the old build is added after the version has risen. */
     @Test
     void aMoveWaitsForTheUpgradeOfItsNode() {
         Load load = found(1);
