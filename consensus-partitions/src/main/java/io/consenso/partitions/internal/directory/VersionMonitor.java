@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -85,7 +86,7 @@ final class VersionMonitor {
         SetVersion.Builder next = SetVersion.newBuilder()
                 .setLogged(Versions.encode(logged))
                 .setNewestBuild(Versions.encode(newest))
-                .setObstacle(unknown.or(() -> olderThan(newest, true))
+                .setObstacle(unknown.or(() -> olderThan(newest, any -> true))
                         .or(() -> unproven)
                         .orElse(""));
         if (unknown.isEmpty()) {
@@ -93,7 +94,7 @@ final class VersionMonitor {
             next.setCeiling(Versions.encode(rises ? common : common.common(logged)));
         }
         version = next.build();
-        advice = olderThan(logged, false)
+        advice = tooOldFor(logged)
                 .map(old -> "the partitions use " + Versions.describe(logged) + ", but " + old
                         + ". Such a node cannot hold their copies, and may misread replies; start it with the newer"
                         + " build and no lower libraryVersion");
@@ -158,15 +159,24 @@ final class VersionMonitor {
                 || (copy.getStage() == Holding.Stage.MEMBER && !copy.getReady());
     }
 
-    /** @param countsUnknown whether to name a node of 0.4 that may or may not support the version of the application */
-    private Optional<String> olderThan(Version needed, boolean countsUnknown) {
+    /**
+     * Names the old nodes that have joined, and so seem healthy. One that still waits for a copy is unready, and the stuck move
+     * names its version. Of a node of 0.4, only the version of the library is known.
+     */
+    private Optional<String> tooOldFor(Version logged) {
+        return olderThan(
+                logged,
+                node -> node.getHasAllCopies() && (node.hasVersion() || logged.library() > Versions.OLDEST.library()));
+    }
+
+    private Optional<String> olderThan(Version needed, Predicate<NodeState> counts) {
         Stream.Builder<String> old = Stream.builder();
         nodes.forEach((id, node) -> {
-            Version build = Versions.decode(node.state().getVersion().getBuild());
-            if (!build.includes(needed) && node.state().hasVersion()) {
-                old.add(id + " only supports " + Versions.describe(build));
-            } else if (!build.includes(needed) && (countsUnknown || build.library() < needed.library())) {
-                old.add(id + " runs Consenso 0.4");
+            NodeState state = node.state();
+            Version build = Versions.decode(state.getVersion().getBuild());
+            if (!build.includes(needed) && counts.test(state)) {
+                old.add(id
+                        + (state.hasVersion() ? " only supports " + Versions.describe(build) : " runs Consenso 0.4"));
             }
         });
         return listed(old.build());
