@@ -135,6 +135,21 @@ public final class NodeAccess {
         return () -> resources.versionCeilings().remove(ceiling);
     }
 
+    /** Sets whether the replica ignores all clients. It then leads only if no voter that serves them can. */
+    public static void setSuspended(Replica replica, boolean isSuspended) {
+        replica.setSuspended(isSuspended);
+    }
+
+    /** Returns why the replica has halted, without waiting for the disk. */
+    public static Optional<Throwable> fault(Replica replica) {
+        return replica.fault();
+    }
+
+    /** Returns whether a write to the shared log has failed, so that no replica of this node can write again. */
+    public boolean hasLogFailed() {
+        return resources.log().hasFailed();
+    }
+
     /** Lets the replica close without a snapshot, because its data is about to be deleted. */
     public void skipLastSnapshot(Replica replica) {
         replica.skipLastSnapshot();

@@ -498,6 +498,14 @@ public final class Replica implements GroupCalls, AutoCloseable {
         byHost.forEach(RunningReplica::closeAll);
     }
 
+    void setSuspended(boolean isSuspended) {
+        running.ability().setSuspended(isSuspended);
+    }
+
+    Optional<Throwable> fault() {
+        return running.fault();
+    }
+
     void skipLastSnapshot() {
         running.skipLastSnapshot();
     }

@@ -25,6 +25,9 @@ import org.slf4j.Logger;
  * sees a hanging leader replaced, until no leader has hung for a minute. Work that never ends would still stop one
  * member after the other, so a leader stays for as long as the one that it has replaced hangs.
  *
+ * <p>A suspended leader hands over in the same way. A suspension does not follow the leader, so the first grace period
+ * always applies. It gives the other voters time to learn of a cause that suspends them too.
+ *
  * <p>A leader whose disk hangs cannot vote for its successor. {@code DiskLag} and {@code CommitWatch} replace it, because
  * they know whether the others can do without it.
  */
@@ -69,14 +72,18 @@ public final class HangingLeader extends LoopTask {
 
     @Override
     protected void afterProposals(long nowNanos) {
-        if (!loop.isLeader() || hanging.isEmpty() || predecessor.isPresent() || ability.isDiskHanging(nowNanos)) {
+        boolean isSuspended = ability.suspendedSince() != NEVER;
+        if (!loop.isLeader()
+                || hanging.isEmpty()
+                || (predecessor.isPresent() && !isSuspended)
+                || ability.isDiskHanging(nowNanos)) {
             return;
         }
         // Only a recent frame shows that a voter is still fit.
         loop.peers().recheckAll();
-        long since = ability.stateBusySince();
+        long since = isSuspended ? ability.suspendedSince() : ability.stateBusySince();
         if (since != NEVER && nowNanos >= retryAt && loop.progress().successor().isEmpty()) {
-            List<PeerId> better = tolerance.successors(since, graceNanos, nowNanos);
+            List<PeerId> better = tolerance.successors(since, isSuspended ? firstGraceNanos : graceNanos, nowNanos);
             if (!better.isEmpty()) {
                 hasAsked = true;
                 loop.engine().transferLeadership(better.get(Math.floorMod(attempts++, better.size())));
@@ -90,9 +97,12 @@ public final class HangingLeader extends LoopTask {
             // Commands wait during an attempt, so one that fails is not repeated at once.
             retryAt = nowNanos + loop.setup().timeoutNanos() + firstGraceNanos;
             LOG.warn(
-                    "{}: hands leadership over to {}, because the state machine or a callback hangs; take a thread dump",
+                    "{}: hands leadership over to {}, because {}",
                     loop.context().name(),
-                    progress.successor().get());
+                    progress.successor().get(),
+                    ability.suspendedSince() == NEVER
+                            ? "the state machine or a callback hangs; take a thread dump"
+                            : "it may not serve clients now");
         }
         hasAsked = false;
         if (progress.leader().isPresent()) {

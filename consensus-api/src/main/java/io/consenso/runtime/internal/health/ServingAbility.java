@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Decides whether this replica can serve, and learns the same about its peers. A replica cannot serve while a write or a
- * step of the apply lane has lasted for {@link ReplicaContext#HANGING_NANOS}.
+ * step of the apply lane has lasted for {@link ReplicaContext#HANGING_NANOS}, or while its owner has suspended it.
  *
  * <p>Such a replica still votes. But the engines avoid it as leader, {@link FailureTolerance} does not count it, and
  * {@link HangingLeader} replaces it.
@@ -42,6 +42,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     /** When the decoding in progress has used up its allowance. */
     private volatile long decodingLateAt = NEVER;
 
+    private long suspendedSince = NEVER;
     private volatile boolean isAsleep;
     private boolean hasChanged;
     private boolean isStateHanging;
@@ -50,6 +51,17 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
         super(loop);
         context = loop.context();
         allowanceNanos = Math.max(0, context.deadline(0) - ReplicaContext.HANGING_NANOS);
+    }
+
+    /** Sets whether the owner of this replica keeps all clients away from it. Any thread. */
+    public void setSuspended(boolean isSuspended) {
+        submit(() -> suspendedSince =
+                isSuspended ? Math.min(suspendedSince, context.host().nanoTime()) : NEVER);
+    }
+
+    /** Returns since when this replica is suspended, or {@link #NEVER}. */
+    long suspendedSince() {
+        return suspendedSince;
     }
 
     /** Notes that the codec begins to check commands of a remote client, which all others wait for. One thread at a time. */
@@ -103,10 +115,10 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
         return !canServe(context.self()) && readers.contains(to) ? CANNOT_SERVE : 0;
     }
 
-    /** A state that hangs keeps its group awake. A disk does not, because all groups of the node share it. */
+    /** A suspension or a hanging state keeps the group awake. A disk does not, because all groups of the node share it. */
     @Override
     protected State state() {
-        if (isStateHanging) {
+        if (isStateHanging || suspendedSince != NEVER) {
             return State.BUSY;
         }
         return canServe(context.self()) && !hasChanged ? State.IDLE : State.WATCHING;
@@ -149,7 +161,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     @Override
     protected void beforeProposals(long nowNanos) {
         isStateHanging = isStateHanging(nowNanos);
-        record(context.self(), !isStateHanging && !isDiskHanging(nowNanos));
+        record(context.self(), suspendedSince == NEVER && !isStateHanging && !isDiskHanging(nowNanos));
         // Also without a change, because the engine may be new.
         if (hasChanged || !unable.isEmpty()) {
             hasChanged = false;

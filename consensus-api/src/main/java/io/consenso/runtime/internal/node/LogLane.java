@@ -40,7 +40,7 @@ public final class LogLane {
     private List<Write> waiting = new ArrayList<>();
     private final HeldWrites held = new HeldWrites();
     private volatile boolean isHolding;
-    private Optional<Throwable> failure = Optional.empty();
+    private volatile Optional<Throwable> failure = Optional.empty();
     private volatile long writingSinceNanos = NOT_WRITING;
     private boolean isCheckDue;
 
@@ -127,6 +127,11 @@ public final class LogLane {
 
     public Status.Latency latency() {
         return latency.latency();
+    }
+
+    /** Returns whether a write has failed, which fails all later ones too. Any thread. */
+    public boolean hasFailed() {
+        return failure.isPresent();
     }
 
     public SpaceReserve space() {

@@ -442,6 +442,10 @@ public final class RunningReplica implements ServedReplica {
         parts.skipLastSnapshot();
     }
 
+    public Optional<Throwable> fault() {
+        return parts.loop.end().fault();
+    }
+
     public void snapshotNeeded() {
         parts.snapshots.demand().storageAsks();
     }
