@@ -185,6 +185,7 @@ final class Overview {
                 .addAllHolders(row.getHoldersList())
                 .addAllWanted(row.getWantedList())
                 .setDoubt(row.getDoubt())
+                .setFailed(reportIndex.hasFailed(row))
                 .setMayFound(mayFound && partition != Names.DIRECTORY && !reportIndex.hasGroup(partition));
         if (row.hasIdentity() && !row.getRestoring()) {
             duty.setIdentity(row.getIdentity()).addAllFormer(row.getFormerList());

@@ -94,6 +94,15 @@ final class ReportIndex {
                 && leader(row).filter(clearing::contains).isPresent();
     }
 
+    /** Returns whether the partition itself has failed. Neither a single copy nor silent nodes show that. */
+    boolean hasFailed(Row row) {
+        long failed = of(row.getPartition()).entrySet().stream()
+                .filter(held ->
+                        held.getValue().getFailed() && row.getHoldersList().contains(held.getKey()))
+                .count();
+        return failed > Math.max(1, row.getHoldersCount() / 2);
+    }
+
     boolean isReady(int partition, String node) {
         Holding holding = of(partition).get(node);
         return holding != null && holding.getReady();

@@ -28,6 +28,7 @@ import io.consenso.runtime.Node;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -36,17 +37,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /**
  * Brings the replicas of this node to its {@link DesiredState}, and keeps its {@link Inventory}. It works on a lane of
- * its own, because starting and deleting block. It visits only replicas that have changed or are unsettled, so idle
- * ones cost nothing. Any thread may call its methods.
+ * its own, because closing and deleting block, and leaves the starts to a {@link ReplicaLoader}. It visits only replicas
+ * that have changed or are unsettled, so idle ones cost nothing. Any thread may call its methods.
  */
 final class Agent {
+    private static final Logger LOG = ForeignText.logger(Agent.class);
+
     /** Thousands of elections at once would overload a small machine. */
     private static final int STARTS_PER_INTERVAL_MAX = 128;
 
@@ -55,6 +58,9 @@ final class Agent {
 
     /** How many settled replicas it visits in each interval, for what no listener is told. */
     private static final int SAMPLE = 8;
+
+    /** How long the start and the end of the node wait for copies that load. */
+    private static final long LOAD_WAIT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Settings settings;
     private final Host host;
@@ -66,10 +72,11 @@ final class Agent {
     private final LeadershipTransfers transfers;
     private final DesiredState desired;
     private final Inventory inventory;
+    private final ReplicaLoader loader;
+    private final CopyFailures failures;
     private final NamedConsumers consumers = new NamedConsumers();
     private final Set<Integer> due = new ConcurrentSkipListSet<>();
     private final Map<Integer, Located> answers = new ConcurrentHashMap<>();
-    private final Map<Integer, Failure> failures = new ConcurrentSkipListMap<>();
     private final Set<Integer> foreign = new ConcurrentSkipListSet<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private volatile Set<Integer> stopped = Set.of();
@@ -81,8 +88,6 @@ final class Agent {
     private int starts;
     private int sampled = Integer.MIN_VALUE;
 
-    private record Failure(String text, long atNanos) {}
-
     Agent(Settings settings, Node node, Channel channel, LocalStore store, LocalReplicas replicas) {
         this.settings = settings;
         this.channel = channel;
@@ -91,19 +96,33 @@ final class Agent {
         host = node.host();
         self = node.self().value();
         lane = Surroundings.capture().around(host.lane(settings.names().set() + "-replicas"));
+        loader = new ReplicaLoader(settings, host, this::wake);
+        failures = new CopyFailures(settings, host);
         transfers = new LeadershipTransfers(settings, host, () -> lane.defer(this::continueTransfers));
         inventory = new Inventory(host.random().nextLong());
         desired = new DesiredState(store, replicas, inventory);
     }
 
-    /** Rule 5: starts the stored replicas, which then serve without the directory. Returns when they run. */
+    /**
+     * Rule 5: starts the stored replicas, which then serve without the directory. Rule 8: it returns without those that
+     * fail or take long, and throws only if the configuration is wrong or no partition is left.
+     */
     void start() throws IOException {
         // No round may run yet.
         isWoken.set(true);
-        for (int partition : store.foundAtStart()) {
-            startReplica(partition, false);
-            due.add(partition);
+        store.foundAtStart().forEach(this::loadStored);
+        // Rule 2: a copy may be a backup, which forbids a founding. Such a node has nothing to serve meanwhile.
+        boolean needsAll = !store.record().getFounded();
+        while (!loader.await(LOAD_WAIT_NANOS) && needsAll) {
+            loader.problem()
+                    .ifPresent(problem -> LOG.warn("{}/{}: {}", settings.names().set(), self, problem));
         }
+        List<ReplicaLoader.Result> results = takeLoaded();
+        CopyFailures.throwIfOfNode(
+                results, !needsAll && !store.foundAtStart().tailSet(0).stream().allMatch(failures::contains));
+        replicas.all()
+                .forEach((partition, held) ->
+                        observe(partition, held, held.replica().status()));
         inventory.publish(problem().orElse(""));
         Lanes.repeat(lane, settings.intervalNanos(), this::tick);
     }
@@ -165,7 +184,10 @@ final class Agent {
     /** Returns the first thing that keeps failing, with the remedy. */
     Optional<String> problem() {
         return desired.failure()
-                .or(() -> failures.values().stream().findFirst().map(Failure::text))
+                // The holding of a halted replica has its cause.
+                .or(() -> failures.problem(partition ->
+                        replicas.find(partition).filter(HeldReplica::hasHalted).isEmpty()))
+                .or(loader::problem)
                 .or(() -> foreign.stream()
                         .findFirst()
                         .map(partition -> "has " + settings.group(partition)
@@ -190,6 +212,7 @@ final class Agent {
 
     private void tick() {
         starts = 0;
+        loader.dispatch();
         asked.clear();
         due.addAll(unsettled);
         List<Integer> sample = replicas.all().tailMap(sampled, false).keySet().stream()
@@ -202,6 +225,7 @@ final class Agent {
 
     private void round() {
         isWoken.set(false);
+        takeLoaded();
         due.addAll(desired.apply());
         for (int partition : List.copyOf(due)) {
             due.remove(partition);
@@ -216,30 +240,26 @@ final class Agent {
 
     /** Returns whether nothing is left to do for the partition. */
     private boolean tryVisit(int partition) {
-        Failure before = failures.get(partition);
-        if (before != null
-                && replicas.find(partition).isEmpty()
-                && host.nanoTime() - before.atNanos() < settings.freshNanos()) {
-            return false;
-        }
         try {
-            boolean isSettled = visit(partition);
-            failures.remove(partition);
-            return isSettled;
+            return visit(partition);
         } catch (IOException | RuntimeException | LinkageError | VirtualMachineError e) {
-            failures.put(
-                    partition,
-                    new Failure(
-                            "cannot run " + settings.group(partition) + ", and tries again: " + ForeignText.reason(e),
-                            host.nanoTime()));
+            failures.add(partition, e);
             return false;
         }
     }
 
     private boolean visit(int partition) throws IOException {
+        if (loader.pending().contains(partition)) {
+            if (loader.overdue().contains(partition)) {
+                reportNotStarted(partition, true);
+            }
+            return false;
+        }
         Duty duty = desired.duties().get(partition);
         boolean isWanted = duty != null && duty.getWantedList().contains(self);
-        if (!isWanted && !inventory.partitions().contains(partition)) {
+        if (!isWanted
+                && !inventory.partitions().contains(partition)
+                && replicas.find(partition).isEmpty()) {
             answers.remove(partition);
             return true;
         }
@@ -253,16 +273,45 @@ final class Agent {
         }
         HeldReplica held = running.get();
         Status status = held.replica().status();
+        if (status.fault().isPresent()
+                && tryRestart(partition, held, status.fault().get(), duty == null || isWanted)) {
+            return false;
+        } else if (!inventory.partitions().contains(partition)) {
+            // Rule 4: the replica gets no list, and so no data, while the report lacks it. The rest of the round may
+            // hang.
+            observe(partition, held, status);
+            inventory.publish(problem().orElse(""));
+        }
         boolean isAccepted = duty != null && held.onDuty(duty, desired.addresses(), status);
         boolean isSettled = observe(partition, held, status);
+        held.setMayLead(held.serves() || !store.record().getFounded());
         if (partition != Names.DIRECTORY && held.serves() && status.fault().isEmpty()) {
             consumers.attach(partition, held);
         }
         if (duty != null && !isWanted) {
             return tryLeave(partition, held, duty);
         }
+        // A member may halt again while it applies its log, so it has recovered only when it is ready.
+        if (status.fault().isEmpty()
+                && (held.phase() != Standing.Phase.MEMBER
+                        || !inventory.unready().contains(partition))) {
+            failures.remove(partition);
+        }
         boolean handsOver = duty != null && isAccepted && transfers.onDuty(duty, held.replica(), status);
         return isSettled && !handsOver && (duty == null || isAccepted);
+    }
+
+    /** Starts a halted replica again if that is safe and due. One that leaves stays halted, so that it can be deleted. */
+    private boolean tryRestart(int partition, HeldReplica held, Throwable fault, boolean stays) {
+        if (held.noteHalt()) {
+            failures.add(partition, "it has halted: " + ForeignText.reason(fault));
+        }
+        boolean restarts =
+                stays && failures.mayStart(partition) && held.mayRestartAfter(fault) && !replicas.isFatal(fault);
+        if (restarts) {
+            loadStored(partition);
+        }
+        return restarts;
     }
 
     /** A founding needs all its founders, so it begins again without one that is gone. Nothing has served yet. */
@@ -277,7 +326,7 @@ final class Agent {
     }
 
     /** The permission of an autopilot to found is fixed, so a replica without a group restarts when that changes. */
-    private Optional<HeldReplica> ensureRunning(int partition, boolean mayFound) throws IOException {
+    private Optional<HeldReplica> ensureRunning(int partition, boolean mayFound) {
         Optional<HeldReplica> running = replicas.find(partition);
         boolean isOutdated = running.filter(held -> held.mayFound() != mayFound)
                 .map(HeldReplica::phase)
@@ -287,16 +336,19 @@ final class Agent {
             return running;
         }
         replicas.close(partition);
-        // Only lower numbers count, so all founders of the lowest partition that is not ready start it.
-        if (starts >= STARTS_PER_INTERVAL_MAX
-                || (mayFound && inventory.unready().headSet(partition).size() >= FOUNDINGS_MAX)) {
-            return Optional.empty();
+        if (failures.mayStart(partition)
+                && starts < STARTS_PER_INTERVAL_MAX
+                && (!mayFound || foundingsBelow(partition) < FOUNDINGS_MAX)) {
+            starts++;
+            loader.submit(partition, () -> startReplica(partition, mayFound));
         }
-        starts++;
-        HeldReplica held = startReplica(partition, mayFound);
-        // Rule 4: the replica gets no list, and so no data, while the report lacks it. The rest of the round may hang.
-        inventory.publish(problem().orElse(""));
-        return Optional.of(held);
+        return Optional.empty();
+    }
+
+    /** Only lower numbers count, so all founders of the lowest partition that is not ready start it. */
+    private int foundingsBelow(int partition) {
+        return inventory.unready().headSet(partition).size()
+                + loader.pending().headSet(partition).size();
     }
 
     /** Rule 2: a node that knows of the founding takes part in no other, whatever a directory says. */
@@ -308,16 +360,46 @@ final class Agent {
                         : !record.getFounded() && settings.autopilots().mayFound());
     }
 
+    private void loadStored(int partition) {
+        List<HeldReplica> halted = replicas.unload(partition).stream().toList();
+        reportNotStarted(partition, failures.contains(partition));
+        due.add(partition);
+        loader.submit(partition, () -> {
+            HeldReplica.closeAll(halted);
+            return startReplica(partition, false);
+        });
+    }
+
+    /** Runs on a lane of the loader. */
     private HeldReplica startReplica(int partition, boolean mayFound) throws IOException {
-        try {
-            HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
-            observe(partition, held, held.replica().status());
-            return held;
-        } catch (Throwable t) {
-            // The start may have left data behind.
-            inventory.put(Holding.newBuilder().setPartition(partition).build());
-            throw t;
+        HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
+        // Rule 8. During the founding no copy serves, so waiting for a better leader would only delay it.
+        held.setMayLead(!store.record().getFounded());
+        return held;
+    }
+
+    private List<ReplicaLoader.Result> takeLoaded() {
+        List<ReplicaLoader.Result> results = loader.takeResults();
+        for (ReplicaLoader.Result result : results) {
+            int partition = result.partition();
+            due.add(partition);
+            if (result.failure() != null) {
+                failures.add(partition, result.failure());
+                // The start may have left data behind.
+                reportNotStarted(partition, true);
+            } else if (result.held() != null && replicas.add(partition, result.held())) {
+                desired.applyAgain();
+            }
         }
+        return results;
+    }
+
+    private void reportNotStarted(int partition, boolean hasFailed) {
+        Holding.Builder holding = Holding.newBuilder().setPartition(partition).setFailed(hasFailed);
+        // Rule 2 needs to know which group has served.
+        desired.presumedIdentity(partition)
+                .ifPresent(served -> holding.setIdentity(served).setServes(true));
+        inventory.put(holding.build());
     }
 
     /** Decides whether the replica serves, and notes it for the directory. Returns whether it is a ready member at rest. */
@@ -329,6 +411,7 @@ final class Agent {
         held.setServes(partition == Names.DIRECTORY || (isConfirmed && !isReplaced() && !stopped.contains(partition)));
         Holding.Builder holding =
                 held.describe(status).setFoundAtStart(store.foundAtStart().contains(partition));
+        holding.setFailed(failures.contains(partition) && !holding.getReady());
         Duty duty = desired.duties().get(partition);
         boolean isVoter = holding.getStage() == Holding.Stage.MEMBER
                 && status.membership().isVoter(PeerId.of(self));
@@ -351,10 +434,11 @@ final class Agent {
         if (DeletionGuard.mayDelete(held, duty, answer)) {
             replicas.close(partition);
             if (DeletionGuard.mayDelete(held, duty, answer)) {
-                store.hold(inventory.members().filter(other -> other != partition));
+                desired.hold(inventory.members().filter(other -> other != partition));
                 replicas.delete(partition);
                 // Rule 4: only now does the report lack the partition.
                 inventory.remove(partition);
+                failures.remove(partition);
                 foreign.remove(partition);
                 return true;
             }
@@ -366,10 +450,12 @@ final class Agent {
         return false;
     }
 
-    /** Waits for a start or a deletion in progress, and closes the replicas. */
+    /** Waits for a deletion in progress, and for a limited time for starts. Then closes the replicas. */
     void close() {
         isClosed = true;
         lane.close();
+        loader.close(LOAD_WAIT_NANOS);
+        takeLoaded();
         replicas.closeAll();
     }
 }

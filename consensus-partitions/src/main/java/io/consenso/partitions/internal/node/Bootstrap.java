@@ -57,8 +57,11 @@ final class Bootstrap {
         Predicate<Holding> isBackup = holding -> holding.getStage() == Holding.Stage.RESTORED;
         Predicate<Holding> hasGroup =
                 holding -> holding.getStage() == Holding.Stage.MEMBER || holding.getStage() == Holding.Stage.OUTSIDE;
-        boolean holdsDirectory = held.stream().anyMatch(isDirectory.and(hasGroup.or(isBackup)));
         boolean hasUnusedGroup = store.hasUnusedGroup();
+        Predicate<Holding> isUnknown = holding -> holding.getStage() == Holding.Stage.NOT_STARTED
+                && store.record().hasDirectory();
+        boolean holdsDirectory =
+                held.stream().anyMatch(isDirectory.and(hasGroup.or(isBackup).or(isUnknown)));
         return hello.addAllPromised(store.record().getPromisedList())
                 .setSetId(store.record().getSetId())
                 .setHasUnusedGroup(hasUnusedGroup)

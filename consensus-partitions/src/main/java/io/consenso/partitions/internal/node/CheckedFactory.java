@@ -13,8 +13,10 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** Calls the application's factories, and notices their mistakes. One thread at a time creates; any reads. */
+/** Calls the application's factories on one thread at a time, and notices their mistakes. Thread-safe. */
 public final class CheckedFactory {
     private final Settings settings;
     private final Host host;
@@ -23,6 +25,19 @@ public final class CheckedFactory {
     private final Optional<Factory<ReplicaListener>> listeners;
     private final List<WeakReference<ReplicatedState>> created = new ArrayList<>();
     private volatile Optional<Call> running = Optional.empty();
+
+    /** Completes when the latest call has ended. Unlike a lock, it lets a simulated host run other tasks meanwhile. */
+    private final AtomicReference<CompletableFuture<Boolean>> lastTurn =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
+
+    /** The factory has returned no new state machine. */
+    static final class ReusedMachineException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        ReusedMachineException() {
+            super("the factory must return a new state machine in each call");
+        }
+    }
 
     private record Call(int partition, long beganNanos) {}
 
@@ -54,18 +69,26 @@ public final class CheckedFactory {
 
     /** Refuses an object that a replica has had, because the next one would apply its log on top of that state. */
     ReplicatedState machine(int partition) throws IOException {
-        ReplicatedState machine = call(partition, machines);
+        return call(partition, same -> requireNew(machines.create(partition)));
+    }
+
+    private ReplicatedState requireNew(ReplicatedState machine) {
         created.removeIf(earlier -> earlier.refersTo(null));
         if (machine == null || created.stream().anyMatch(earlier -> earlier.refersTo(machine))) {
-            throw new IllegalStateException("the factory must return a new state machine in each call");
+            throw new ReusedMachineException();
         }
         created.add(new WeakReference<>(machine));
         return machine;
     }
 
     private <T> T call(int partition, Factory<T> factory) throws IOException {
-        running = Optional.of(new Call(partition, host.nanoTime()));
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        CompletableFuture<Boolean> previous = lastTurn.getAndSet(turn);
+        while (!previous.isDone()) {
+            host.awaitUninterruptibly(previous, settings.graceNanos());
+        }
         try {
+            running = Optional.of(new Call(partition, host.nanoTime()));
             return factory.create(partition);
         } catch (IOException | RuntimeException e) {
             throw e;
@@ -73,6 +96,7 @@ public final class CheckedFactory {
             throw new IllegalStateException("the factory has thrown " + ForeignText.line(t.toString()), t);
         } finally {
             running = Optional.empty();
+            turn.complete(true);
         }
     }
 
@@ -80,6 +104,6 @@ public final class CheckedFactory {
     Optional<String> problem() {
         return running.filter(call -> host.nanoTime() - call.beganNanos() > settings.graceNanos())
                 .map(call -> "the factory blocks for " + settings.group(call.partition())
-                        + ", so no copy starts or leaves here; take a thread dump");
+                        + ", so no other copy starts here; take a thread dump");
     }
 }

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds what the directory has assigned to this node. Any thread may pass in an assignment. It takes effect when the
@@ -42,7 +43,7 @@ final class DesiredState {
     private volatile boolean hasAllCopies;
 
     // Lane only.
-    private Received applied = received;
+    private @Nullable Received applied = received;
     private Map<String, String> addresses = Map.of();
 
     /** @param directory empty if this node has made the assignment itself, to found or restore the directory */
@@ -94,6 +95,24 @@ final class DesiredState {
         return hasAllCopies;
     }
 
+    /** Makes the next {@link #apply()} compare the assignment with the copies, because one has loaded. Lane only. */
+    void applyAgain() {
+        applied = null;
+    }
+
+    /** Returns the group and the history that were last confirmed for a copy that is stored, but not loaded. */
+    Optional<Identity> presumedIdentity(int partition) {
+        return Optional.ofNullable(store.confirmed().get(partition))
+                .filter(confirmed -> replicas.unloaded().contains(partition) && confirmed.getKnownCount() > 0)
+                .map(confirmed -> confirmed.getKnown(confirmed.getKnownCount() - 1));
+    }
+
+    /** Stores which copies the next start must find. A copy stays among them while it is not loaded. Lane only. */
+    void hold(Stream<Integer> members) throws IOException {
+        Stream<Integer> unloaded = store.record().getHeldList().stream().filter(inventory::isNotStarted);
+        store.hold(Stream.concat(members, unloaded).sorted());
+    }
+
     /** Makes the last assignment valid, and returns the partitions for which that changes something. */
     @SuppressWarnings("ReferenceEquality") // each assignment is a new object, and comparing their content would be slow
     List<Integer> apply() {
@@ -105,7 +124,7 @@ final class DesiredState {
             if (copy != null && !store.record().getUpgraded()) {
                 store.onVersion(copy.getValue().replica().status().version());
             }
-            store.hold(inventory.members());
+            hold(inventory.members());
             List<Integer> concerned = latest == applied ? List.of() : apply(latest);
             applied = latest;
             failure = Optional.empty();
@@ -159,6 +178,7 @@ final class DesiredState {
             if (assignment.getFounded()
                     && partition != Names.DIRECTORY
                     && id != 0
+                    && !replicas.unloaded().contains(partition)
                     && replicas.find(partition)
                             .filter(held -> held.isForeignTo(duty))
                             .isEmpty()) {

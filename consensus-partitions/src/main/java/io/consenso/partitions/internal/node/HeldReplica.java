@@ -10,17 +10,20 @@ import io.consenso.Role;
 import io.consenso.Standing;
 import io.consenso.Status;
 import io.consenso.autopilot.Autopilot;
+import io.consenso.engine.InvariantViolation;
 import io.consenso.partitions.internal.base.Identities;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.Members;
+import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -42,6 +45,8 @@ final class HeldReplica {
     private volatile boolean isReadable;
     private volatile boolean isStalled;
     private volatile Duty applied = Duty.getDefaultInstance();
+    private boolean mayLead = true;
+    private boolean isHaltKnown;
 
     /** Starts the replica. Clients that pass the test are served from {@link #setServes} on. */
     HeldReplica(
@@ -104,6 +109,35 @@ final class HeldReplica {
 
     void setServes(boolean isConfirmed) {
         serves = isConfirmed;
+    }
+
+    /** Sets whether the replica may lead although another voter could. */
+    void setMayLead(boolean now) {
+        if (mayLead != now) {
+            mayLead = now;
+            NodeAccess.setSuspended(replica(), !now);
+        }
+    }
+
+    /** Returns why the replica has halted. Unlike its status, this never waits for the disk. */
+    Optional<Throwable> fault() {
+        return NodeAccess.fault(replica());
+    }
+
+    boolean hasHalted() {
+        return fault().isPresent();
+    }
+
+    /** Returns true only in the first call. */
+    boolean noteHalt() {
+        boolean isNew = !isHaltKnown;
+        isHaltKnown = true;
+        return isNew;
+    }
+
+    /** Returns false if the stored data of a halted replica may be wrong, so that a person must look at it first. */
+    boolean mayRestartAfter(Throwable fault) {
+        return !(fault instanceof InvariantViolation) && replica().divergences().isEmpty();
     }
 
     boolean isReadable() {

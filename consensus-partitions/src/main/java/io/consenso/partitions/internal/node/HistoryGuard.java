@@ -48,6 +48,7 @@ final class HistoryGuard {
     private final Set<Integer> waiting = new HashSet<>();
 
     private Set<Integer> stopped = Set.of();
+    private Set<Integer> unloaded;
     private Set<String> wanted = Set.of();
 
     /** Counts intervals, so that a pause of this process does not end the wait. */
@@ -63,6 +64,7 @@ final class HistoryGuard {
         this.agent = agent;
         store.record().getConflictsList().forEach(conflict -> conflicts.put(conflict.getNode(), conflict));
         waiting.addAll(store.confirmed().keySet());
+        unloaded = store.foundAtStart();
         replicas.suspend(waiting);
     }
 
@@ -81,6 +83,13 @@ final class HistoryGuard {
     }
 
     private Optional<Long> historyOf(int partition) {
+        // A copy keeps its conflicts while it is not loaded. It may load or halt between any two of these reads.
+        return loadedHistoryOf(partition)
+                .or(() -> agent.desired().presumedIdentity(partition).map(Identity::getHistoryId))
+                .or(() -> loadedHistoryOf(partition));
+    }
+
+    private Optional<Long> loadedHistoryOf(int partition) {
         return replicas.find(partition)
                 .filter(held -> held.phase() != Standing.Phase.RESTORED)
                 .flatMap(held -> held.replica().identity())
@@ -121,6 +130,13 @@ final class HistoryGuard {
     }
 
     void tick() {
+        Set<Integer> before = unloaded;
+        unloaded = Set.copyOf(replicas.unloaded());
+        if (before.stream()
+                .anyMatch(late -> !unloaded.contains(late) && historyOf(late).orElse(0L) != 0)) {
+            // The earlier hellos could not show that the copy was recovered.
+            compared.clear();
+        }
         waitedNanos += settings.intervalNanos();
     }
 

@@ -66,6 +66,11 @@ final class Inventory {
                 .map(Holding::getPartition);
     }
 
+    boolean isNotStarted(int partition) {
+        Holding holding = holdings.get(partition);
+        return holding != null && holding.getStage() == Holding.Stage.NOT_STARTED;
+    }
+
     /** Returns a view of the partitions whose copies are not ready. Any thread. */
     SortedSet<Integer> unready() {
         return unready;

@@ -41,6 +41,8 @@ final class LocalReplicas {
     private final LeaderLog leaders;
     private final ConcurrentNavigableMap<Integer, HeldReplica> running = new ConcurrentSkipListMap<>();
 
+    private final Set<Integer> unloaded = ConcurrentHashMap.newKeySet();
+
     /** The nodes of this set. Without {@code servesClients}, they are the only clients. */
     private final Set<PeerId> nodes = ConcurrentHashMap.newKeySet();
 
@@ -79,7 +81,35 @@ final class LocalReplicas {
         return Optional.ofNullable(running.get(partition));
     }
 
-    /** @param onChange runs when the role, the leader or the members of the replica change */
+    /** Returns the copies that are stored but do not run. Nothing is known about their data, so they never count as empty. */
+    Set<Integer> unloaded() {
+        return unloaded;
+    }
+
+    /** Marks a stored copy as not running. Returns its halted replica, if any, which the caller must close. */
+    Optional<HeldReplica> unload(int partition) {
+        unloaded.add(partition);
+        return Optional.ofNullable(running.remove(partition));
+    }
+
+    /** Adds a replica that has started. Returns whether its copy was {@linkplain #unloaded unloaded}. */
+    boolean add(int partition, HeldReplica held) {
+        running.put(partition, held);
+        return unloaded.remove(partition);
+    }
+
+    /** Returns whether this halt calls for a new process: its cause affects all copies, or all have halted anyway. */
+    boolean isFatal(Throwable fault) {
+        return access.hasLogFailed()
+                || fault instanceof OutOfMemoryError
+                || (unloaded.isEmpty() && running.tailMap(0).values().stream().allMatch(HeldReplica::hasHalted));
+    }
+
+    /**
+     * Loads and starts a replica, which the caller must {@link #add} or close. Any thread.
+     *
+     * @param onChange runs when the role, the leader or the members of the replica change
+     */
     HeldReplica start(int partition, boolean mayFound, Runnable onChange) throws IOException {
         boolean isDirectory = partition == Names.DIRECTORY;
         String group = settings.group(partition);
@@ -96,7 +126,7 @@ final class LocalReplicas {
             factory.listener(partition).ifPresent(replica::listener);
         }
         try {
-            HeldReplica held = new HeldReplica(
+            return new HeldReplica(
                     partition,
                     isDirectory ? new DirectoryMachine() : factory.machine(partition),
                     replica,
@@ -105,8 +135,6 @@ final class LocalReplicas {
                     () -> isSuspended(partition),
                     test -> access.restrictClients(group, test),
                     client -> settings.replicas().servesClients() || nodes.contains(client));
-            running.put(partition, held);
-            return held;
         } finally {
             access.restrictClients(group, null);
         }

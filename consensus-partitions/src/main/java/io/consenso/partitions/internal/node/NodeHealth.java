@@ -11,9 +11,11 @@ import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.NodeRecord;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -70,12 +72,16 @@ record NodeHealth(
     Health health() {
         Map<Integer, Duty> duties = agent.desired().duties();
         SortedMap<Integer, String> problems = new TreeMap<>();
+        // Read before and after the running copies, because a copy may change sides meanwhile.
+        Set<Integer> unloaded = new HashSet<>(replicas.unloaded());
         for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {
             int partition = each.getKey();
             HeldReplica held = each.getValue();
             Health health = held.replica().health();
             // The agent takes a replica from the map before it closes it.
-            if (!health.isLive() && replicas.find(partition).equals(Optional.of(held))) {
+            if (!health.isLive()
+                    && held.fault().map(replicas::isFatal).orElse(true)
+                    && replicas.find(partition).equals(Optional.of(held))) {
                 return new Health(false, health.problem().map(problem -> settings.group(partition) + ": " + problem));
             }
             Duty duty = duties.get(partition);
@@ -91,6 +97,20 @@ record NodeHealth(
                 .filter(this::isNeeded)
                 .filter(duty -> replicas.find(duty.getPartition()).isEmpty())
                 .forEach(duty -> problems.put(duty.getPartition(), "not started"));
+        unloaded.addAll(replicas.unloaded());
+        unloaded.forEach(partition -> {
+            Duty duty = duties.get(partition);
+            if (duty == null || duty.getHoldersList().contains(self)) {
+                problems.put(partition, "not started");
+            }
+        });
+        // Rule 8: no other node serves a failed partition either, and a rollout has no majority left to protect.
+        if (replicas.all().tailMap(0).keySet().stream().anyMatch(partition -> !problems.containsKey(partition))) {
+            duties.values().stream()
+                    .filter(Duty::getFailed)
+                    .map(Duty::getPartition)
+                    .forEach(problems::remove);
+        }
         // Rule 5: the partitions serve without the directory.
         problems.remove(Names.DIRECTORY);
         return new Health(

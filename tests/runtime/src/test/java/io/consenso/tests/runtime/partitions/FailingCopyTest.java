@@ -1,0 +1,265 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.partitions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.CommandContext;
+import io.consenso.Role;
+import io.consenso.engine.InvariantViolation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Copies that cannot load, load slowly or halt. The hooks get the node and the partition. */
+@Tag("slow")
+class FailingCopyTest extends PartitionedTest {
+    private static final BiConsumer<Integer, Integer> NOTHING = (node, partition) -> {};
+
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private BiConsumer<Integer, Integer> onCreate = NOTHING;
+    private BiConsumer<Integer, Integer> onRestore = NOTHING;
+    private BiConsumer<Integer, Integer> onApply = NOTHING;
+    private int failures;
+    private int inFactory;
+    private int loading;
+
+    private void found(int count) {
+        prepare(count);
+        cluster.settings = (node, builder) -> builder.stateMachine(partition -> {
+            onCreate.accept(node, partition);
+            return new Tally() {
+                @Override
+                protected Long apply(Long command, CommandContext<Long, Long> context) {
+                    onApply.accept(node, partition);
+                    return super.apply(command, context);
+                }
+
+                @Override
+                public void restore(InputStream in) throws IOException {
+                    onRestore.accept(node, partition);
+                    super.restore(in);
+                }
+            };
+        });
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+        cluster.run(300);
+        for (int node : cluster.running()) {
+            cluster.on(node)
+                    .replicas()
+                    .values()
+                    .forEach(copy -> cluster.await(cluster.node(node).call(copy::checkpoint)));
+        }
+    }
+
+    private BiConsumer<Integer, Integer> inFirstPartition(List<Integer> nodes, Runnable fault) {
+        return (node, partition) -> {
+            if (partition == 0 && nodes.contains(node)) {
+                failures++;
+                fault.run();
+            }
+        };
+    }
+
+    private static void misread() {
+        throw new NumberFormatException("odd value");
+    }
+
+    private static void overflow() {
+        throw new StackOverflowError("too deep");
+    }
+
+    private void hang() {
+        cluster.node(1).host().await(released, PartitionedCluster.LONG.toNanos());
+    }
+
+    private void restart(int... nodes) {
+        cluster.crash(nodes);
+        cluster.boot(nodes);
+    }
+
+    @Test
+    void aCopyThatCannotLoadStopsARolloutAndIsRetriedLessAndLessOften() {
+        found(2);
+        onRestore = inFirstPartition(List.of(1), FailingCopyTest::misread);
+        restart(1);
+        awaitAdvice(2, "n1: cannot run orders.0-of-2, and tries again: odd value");
+        addToAll(cluster.member(1), 2);
+        cluster.crash(3);
+        cluster.run(8_000);
+        assertThat(failures).isBetween(3, 5);
+        assertThat(cluster.on(1).health().isLive()).isTrue();
+        assertThat(cluster.on(1).health().problem().orElseThrow()).contains("orders.0-of-2", "odd value");
+
+        onRestore = NOTHING;
+        cluster.awaitReady(1);
+        addToAll(cluster.member(1), 3);
+    }
+
+    @Test
+    void aPartitionThatLoadsNowhereLeavesTheNodesReady() {
+        found(2);
+        onRestore = inFirstPartition(List.of(1, 2, 3), FailingCopyTest::misread);
+        restart(1, 2, 3);
+        List.of(1, 2, 3).forEach(cluster::awaitReady);
+        assertThat(cluster.await(cluster.member(1).read(1))).isEqualTo(1);
+
+        onRestore = NOTHING;
+        cluster.awaitSettled();
+        addToAll(cluster.member(1), 2);
+    }
+
+    @Test
+    void aCommandThatHaltsAPartitionLeavesTheNodesReady() {
+        found(2);
+        onApply = inFirstPartition(List.of(1, 2, 3), FailingCopyTest::overflow);
+        var unused = cluster.member(1).add(0);
+        cluster.run(5_000);
+        for (int i = 0; i < 100; i++) {
+            cluster.run(100);
+            assertThat(cluster.running()).as(cluster::describe).allMatch(cluster::isReady);
+        }
+        assertThat(cluster.await(cluster.member(1).add(1))).isEqualTo(2);
+
+        onApply = NOTHING;
+        cluster.awaitSettled();
+        addToAll(cluster.member(2), 3);
+    }
+
+    @Test
+    void aHaltedCopyStartsAgainUnlessAnInvariantIsBroken() {
+        found(2);
+        onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
+        addToAll(cluster.member(2), 2);
+        cluster.until(() -> !cluster.isReady(1));
+        assertThat(cluster.on(1).health().isLive()).isTrue();
+        onApply = NOTHING;
+        cluster.awaitSettled();
+
+        onApply = inFirstPartition(List.of(1), () -> {
+            throw new InvariantViolation("wrong");
+        });
+        addToAll(cluster.member(2), 3);
+        cluster.until(() -> !cluster.isReady(1));
+        onApply = NOTHING;
+        cluster.run(4_000);
+        assertThat(cluster.on(1).health().isLive()).isTrue();
+        assertThat(cluster.on(1).health().problem().orElseThrow()).contains("halted");
+    }
+
+    @Test
+    void aLackOfMemoryCallsForANewProcess() {
+        found(2);
+        onApply = inFirstPartition(List.of(1), () -> {
+            throw new OutOfMemoryError("no heap");
+        });
+        addToAll(cluster.member(2), 2);
+        cluster.run(2_000);
+        assertThat(cluster.on(1).health().isLive()).isFalse();
+        assertThat(failures).isEqualTo(1);
+    }
+
+    @Test
+    void aCopyThatHangsHoldsUpNeitherTheOthersNorTheEnd() {
+        found(2);
+        onRestore = inFirstPartition(List.of(1), this::hang);
+        cluster.crash(1, 2, 3);
+        cluster.boot(1);
+        cluster.run(1_000);
+        cluster.boot(2, 3);
+        cluster.awaitReady(2);
+        addToAll(cluster.member(2), 2);
+        assertThat(cluster.running()).doesNotContain(1);
+
+        awaitAdvice(2, "n1: is still loading [orders.0-of-2]");
+        assertThat(cluster.on(1).replicas()).containsOnlyKeys(1);
+        assertThat(cluster.isReady(1)).isFalse();
+
+        var node = cluster.on(1).directory().orElseThrow().node();
+        cluster.node(1).run(cluster.on(1)::close);
+        cluster.run(12_000);
+        assertThat(node.groups()).isEmpty();
+        released.complete(true);
+        cluster.run(2_000);
+        assertThat(node.groups()).isEmpty();
+    }
+
+    @Test
+    void aStartingNodeThatAloneCanWinAnElectionHandsOver() {
+        found(2);
+        cluster.crash(2);
+        addToAll(cluster.member(1), 2);
+        onRestore = inFirstPartition(List.of(1), this::hang);
+        cluster.crash(1, 3);
+        cluster.boot(1, 2);
+        cluster.until(() -> cluster.running().contains(2)
+                && cluster.on(2).replicas().values().stream()
+                        .anyMatch(copy -> copy.status().role() == Role.LEADER));
+        assertThat(cluster.await(cluster.member(2).add(1))).isEqualTo(3);
+        assertThat(cluster.running()).containsExactly(2);
+    }
+
+    @Test
+    void fourCopiesLoadAtATimeButOnlyOneIsInTheFactory() {
+        found(6);
+        onCreate = (node, partition) -> {
+            failures += inFactory++;
+            cluster.node(node).takes(Duration.ofMillis(50));
+            inFactory--;
+        };
+        onRestore = (node, partition) -> {
+            loading++;
+            hang();
+        };
+        restart(1);
+        cluster.run(2_000);
+        assertThat(loading).isEqualTo(4);
+        cluster.run(9_000);
+        assertThat(loading).isEqualTo(6);
+        assertThat(failures).isZero();
+        released.complete(true);
+        cluster.awaitSettled();
+    }
+
+    @Test
+    void aCopyThatLoadsLateDoesNotServeAReplacedHistory() {
+        found(2);
+        byte[] backup = cluster.backup(0);
+        cluster.crash(1);
+        cluster.offline(2, storage -> storage.removeGroup(cluster.group(0)));
+        cluster.offline(3, storage -> storage.removeGroup(cluster.group(0)));
+        cluster.restore(2, 0, backup);
+        cluster.found(new int[] {2, 3, 4}, 2, 3, 4);
+
+        onRestore = inFirstPartition(List.of(1), FailingCopyTest::misread);
+        cluster.want(1, 2, 3, 4);
+        cluster.boot(1);
+        cluster.run(3_000);
+        onRestore = NOTHING;
+        assertThat(cluster.simulation.runUntil(() -> cluster.on(1).replicas().containsKey(0), Duration.ofSeconds(6)))
+                .isFalse();
+        assertThat(cluster.replicasOf(cluster.group(0)))
+                .anyMatch(copy -> copy.node().self().value().equals("n1"));
+    }
+
+    @Test
+    void theStartThrowsIfNoPartitionLoadsOrASettingIsWrong() {
+        found(2);
+        onRestore = (node, partition) -> misread();
+        restart(1);
+        cluster.run(2_000);
+        assertThat(cluster.refusedStart(1).orElseThrow()).isInstanceOf(NumberFormatException.class);
+
+        onRestore = NOTHING;
+        cluster.options.libraryVersion(4);
+        restart(1);
+        cluster.run(2_000);
+        assertThat(cluster.refusedStart(1).orElseThrow()).hasMessageContaining("version");
+    }
+}
