@@ -143,7 +143,10 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
      * those that only move to or from it. A node with a new disk also waits until the directory has found that each copy it
      * may have lost is replaced, and each copy of an unwanted node that is gone. So does another node that starts without one
      * of its copies, or for which the directory names a missing one, but only until the directory has been silent for 30
-     * intervals. A node is not live if a replica has halted. Its calls count as in {@link Client#health}.
+     * intervals. Its calls count as in {@link Client#health}.
+     *
+     * <p>A copy that has halted or cannot load makes the node unready, unless its partition has failed on most of its holders,
+     * and at least two. A halt ends liveness only if the shared log has failed, memory has run out, or all copies have halted.
      */
     public Health health() {
         return running.health();
@@ -306,13 +309,17 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
          * <p>The partitions are not founded while a wanted node has the data of a group with their name, unless the
          * application starts that group too. They would begin empty, and hide that data.
          *
+         * <p>Once the partitions are founded, this waits at most 10 s for the copies. Slower ones load in the background, and
+         * those that fail are named in the advice and tried again. The failure of a copy is thrown only if it shows a wrong
+         * configuration, or if all stored partitions fail.
+         *
          * @param wanted names all nodes, at most 1,000
          * @throws IllegalStateException if a required setting is missing, if the node runs these partitions already, or if
          *     the factory returns no new object
          * @throws IllegalArgumentException if the stored data has another number of partitions, or as {@link
          *     Replica.Builder#start} does
          * @throws UnsupportedOperationException if the storage cannot list its groups
-         * @throws IOException if the storage cannot be read, or if the factory throws it
+         * @throws IOException if the storage cannot be read, or if the factory throws it for all stored partitions
          */
         public Partitions start(Node node, WantedMembers wanted) throws IOException {
             Objects.requireNonNull(wanted);

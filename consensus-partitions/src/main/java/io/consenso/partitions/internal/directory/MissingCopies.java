@@ -119,7 +119,7 @@ final class MissingCopies {
         Set<String> nodes = new HashSet<>(row.getLostList());
         nodes.addAll(Table.without(row.getHoldersList(), reportIndex.at(row.getPartition(), Holding.Stage.MEMBER)));
         if (reportIndex.hasFailed(row)) {
-            // Rule 8: these nodes have their data, and waiting would take their other partitions out of service.
+            // Rule 10: these nodes have their data, and waiting would take their other partitions out of service.
             reportIndex.at(row.getPartition(), Holding.Stage.NOT_STARTED).stream()
                     .filter(node -> !emptied.contains(node))
                     .forEach(nodes::remove);

@@ -104,7 +104,7 @@ final class Agent {
     }
 
     /**
-     * Rule 5: starts the stored replicas, which then serve without the directory. Rule 8: it returns without those that
+     * Rule 5: starts the stored replicas, which then serve without the directory. Rule 10: it returns without those that
      * fail or take long, and throws only if the configuration is wrong or no partition is left.
      */
     void start() throws IOException {
@@ -373,7 +373,7 @@ final class Agent {
     /** Runs on a lane of the loader. */
     private HeldReplica startReplica(int partition, boolean mayFound) throws IOException {
         HeldReplica held = replicas.start(partition, mayFound, () -> visitSoon(List.of(partition)));
-        // Rule 8. During the founding no copy serves, so waiting for a better leader would only delay it.
+        // Rule 10. During the founding no copy serves, so waiting for a better leader would only delay it.
         held.setMayLead(!store.record().getFounded());
         return held;
     }

@@ -104,7 +104,7 @@ record NodeHealth(
                 problems.put(partition, "not started");
             }
         });
-        // Rule 8: no other node serves a failed partition either, and a rollout has no majority left to protect.
+        // Rule 10: no other node serves a failed partition either, and a rollout has no majority left to protect.
         if (replicas.all().tailMap(0).keySet().stream().anyMatch(partition -> !problems.containsKey(partition))) {
             duties.values().stream()
                     .filter(Duty::getFailed)
