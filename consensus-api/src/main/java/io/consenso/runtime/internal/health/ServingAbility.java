@@ -110,6 +110,17 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
         return !unable.contains(member);
     }
 
+    /** Returns false if leadership should not go to the member. */
+    public boolean mayTakeOver(PeerId member) {
+        return canServe(member) || acceptsAnyLeader();
+    }
+
+    /** A hand-over between suspended replicas costs clients nothing, and the removal of a leader needs one. */
+    private boolean acceptsAnyLeader() {
+        return suspendedSince != NEVER
+                && loop.progress().leader().filter(unable::contains).isPresent();
+    }
+
     @Override
     public int flagsFor(PeerId to) {
         return !canServe(context.self()) && readers.contains(to) ? CANNOT_SERVE : 0;
@@ -165,7 +176,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
         // Also without a change, because the engine may be new.
         if (hasChanged || !unable.isEmpty()) {
             hasChanged = false;
-            loop.engine().avoidAsLeaders(Set.copyOf(unable));
+            loop.engine().avoidAsLeaders(acceptsAnyLeader() ? Set.of() : Set.copyOf(unable));
         }
     }
 

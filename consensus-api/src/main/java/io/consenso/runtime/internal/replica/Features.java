@@ -78,7 +78,7 @@ final class Features {
         ReplicaContext context = loop.context();
         space = new DiskSpace(loop);
         ability = new ServingAbility(loop);
-        transfer = new LeadershipTransfer(loop, space, ability::canServe);
+        transfer = new LeadershipTransfer(loop, space, ability::mayTakeOver);
         catchUp = new CatchUp(loop);
         clocks = new ClockRounds(loop);
         digests = new DigestComparison(loop, catchUp, transfer);
