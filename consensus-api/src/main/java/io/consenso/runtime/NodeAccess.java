@@ -10,6 +10,8 @@ import io.consenso.ForeignText;
 import io.consenso.Internal;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.internal.version.VersionCeiling;
 import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.node.NodeResources;
@@ -34,6 +36,9 @@ public final class NodeAccess {
     private static final int RECORD_FIELD = 2047;
 
     private static final long WRITE_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
+    /** A storage that does not know its free space reports more than any disk has. */
+    private static final long UNKNOWN_BYTES_MIN = 1L << 59;
 
     private final NodeResources resources;
     private final Set<String> unused;
@@ -65,6 +70,17 @@ public final class NodeAccess {
     /** Declares that the application has given up the group on purpose. Its data stays. */
     public void retire(String group) {
         unused.remove(group);
+    }
+
+    /** Returns what the disk can take above its reserve, if the storage tells. It is 0 while commands are refused. */
+    public OptionalLong freeBytes() {
+        long bytes = resources.log().space().isLow() ? 0 : resources.storage().stateDisk().availableBytes();
+        return bytes < UNKNOWN_BYTES_MIN ? OptionalLong.of(Math.max(0, bytes)) : OptionalLong.empty();
+    }
+
+    /** Returns the size of a state on disk, or else of the newest snapshot. Does not wake the group. */
+    public static long stateBytes(Replica replica) {
+        return (long) ReplicaFigures.of(replica).read(Metric.STATE_BYTES);
     }
 
     /** Returns whether this hard state belongs to a record, and not to a group. */

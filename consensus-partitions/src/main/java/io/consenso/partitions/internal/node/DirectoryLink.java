@@ -254,6 +254,7 @@ final class DirectoryLink {
                 .setFilled(record.getFilled())
                 .addAllLost(record.getLostList())
                 .setHasAllCopies(agent.desired().hasAllCopies());
+        agent.inventory().disk().describe(state);
         return record.hasDirectory() ? state.setDirectory(record.getDirectory()) : state;
     }
 
@@ -299,14 +300,16 @@ final class DirectoryLink {
     private void report(PeerId to) {
         if (tried.add(to)) {
             Inventory.Published own = agent.inventory().published();
+            DiskUsage disk = agent.inventory().disk();
+            long version = own.version() + disk.revision();
             Report.Builder report = Report.newBuilder()
                     .setSequence(++sequence)
                     .setTicket(last.getTicket())
                     .setState(state())
-                    .setHoldingsVersion(own.version())
+                    .setHoldingsVersion(version)
                     .setAssignmentVersion(assignmentVersion);
-            if (leader.isPresent() && own.version() != last.getHoldingsVersion()) {
-                report.setHoldings(own.encode(channel));
+            if (leader.isPresent() && version != last.getHoldingsVersion()) {
+                report.setHoldings(own.encode(channel, disk));
             }
             channel.send(to, Packet.newBuilder().setReport(report));
         }

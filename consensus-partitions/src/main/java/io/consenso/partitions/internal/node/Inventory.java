@@ -24,16 +24,17 @@ final class Inventory {
     private final long run;
     private final Map<Integer, Holding> holdings = new ConcurrentSkipListMap<>();
     private final SortedSet<Integer> unready = new ConcurrentSkipListSet<>();
+    private final DiskUsage disk = new DiskUsage();
     private boolean hasChanged;
     private volatile Published published;
 
     /** @param partitions a view, which may be newer than the version; then a later version follows */
     record Published(long run, long version, Collection<Holding> partitions, String problem) {
-        Holdings encode(Channel channel) {
+        Holdings encode(Channel channel, DiskUsage disk) {
             Holdings.Builder all = Holdings.newBuilder().setRun(run).setProblem(problem);
             Set<String> named = new TreeSet<>();
             for (Holding holding : partitions) {
-                all.addPartitions(holding);
+                all.addPartitions(disk.withSize(holding));
                 named.addAll(holding.getMembers().getVotersList());
             }
             named.forEach(node -> all.addNodes(channel.entry(PeerId.of(node))));
@@ -49,6 +50,11 @@ final class Inventory {
     /** Returns the random number of this start of the node. */
     long run() {
         return run;
+    }
+
+    /** Lane of the channel only. */
+    DiskUsage disk() {
+        return disk;
     }
 
     Published published() {

@@ -159,6 +159,7 @@ public final class PartitionNode {
 
     private void tick() {
         link.tick();
+        agent.inventory().disk().tick(access, replicas.all());
         rollout.tick();
         waits.update(health.awaited(), host.nanoTime());
         leaders.tick(host.nanoTime());
