@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.Standing;
 import io.consenso.Status;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
@@ -170,6 +171,9 @@ public final class Autopilot implements AutoCloseable {
                 : Optional.of(
                         "may not found one; start the members that have the data, restore a backup, or, if the group is new, allow founding");
         Wanted wanted = reader.get(startNanos);
+        Set<PeerId> voters = wanted.members().keySet();
+        NodeAccess.setWantsOtherVoters(
+                replica, !voters.isEmpty() && !voters.equals(status.membership().voters()));
         boolean stopsSoon = leave.filter(GracefulLeave::stopsSoon).isPresent();
         Report report = Report.of(replica, status, wanted, refusal, stopsSoon);
         Local local = new Local(report, wanted, status.membership(), status.leader());

@@ -74,8 +74,20 @@ public final class NodeAccess {
 
     /** Returns what the disk can take above its reserve, if the storage tells. It is 0 while commands are refused. */
     public OptionalLong freeBytes() {
-        long bytes = resources.log().space().isLow() ? 0 : resources.storage().stateDisk().availableBytes();
+        long bytes = resources.log().space().isLow()
+                ? 0
+                : resources.storage().stateDisk().availableBytes();
         return bytes < UNKNOWN_BYTES_MIN ? OptionalLong.of(Math.max(0, bytes)) : OptionalLong.empty();
+    }
+
+    /** Lets the future replicas of a group accept commands on a nearly full disk. The group must write very little. */
+    public void exemptFromReserve(String group) {
+        resources.log().space().exempt(group);
+    }
+
+    /** Tells a replica whether its group should get other voters, for which it may use the reserve of its disk. */
+    public static void setWantsOtherVoters(Replica replica, boolean wants) {
+        replica.setWantsOtherVoters(wants);
     }
 
     /** Returns the size of a state on disk, or else of the newest snapshot. Does not wake the group. */

@@ -510,6 +510,10 @@ public final class Replica implements GroupCalls, AutoCloseable {
         running.skipLastSnapshot();
     }
 
+    void setWantsOtherVoters(boolean wants) {
+        running.setWantsOtherVoters(wants);
+    }
+
     boolean servesClients() {
         return running.servesClients();
     }

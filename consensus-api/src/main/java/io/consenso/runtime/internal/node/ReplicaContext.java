@@ -33,6 +33,7 @@ public final class ReplicaContext {
     private final Callbacks callbacks;
     private final KnownIdentity identity = new KnownIdentity();
     private final HealthProblems problems;
+    private final GroupSpace space;
 
     /**
      * What follows from which options the application has set. The public methods of {@link ReplicaOptions} do not
@@ -68,6 +69,7 @@ public final class ReplicaContext {
         host = new ReplicaHost(node.host());
         callbacks = new Callbacks(name(), host, listeners);
         problems = new HealthProblems(host);
+        space = new GroupSpace(node.log().space(), group);
     }
 
     public NodeResources node() {
@@ -109,6 +111,10 @@ public final class ReplicaContext {
 
     public HealthProblems problems() {
         return problems;
+    }
+
+    public GroupSpace space() {
+        return space;
     }
 
     public ImpliedOptions implied() {

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * Tells whether the storage of a node has space, and how much of its reserve commands may still use. Thread-safe to
  * read.
@@ -12,10 +15,11 @@ package io.consenso.runtime.internal.node;
  */
 public final class SpaceReserve {
     /** When space is low, this much of the reserve is used to complete the commands that are in progress. */
-    private static final long GRACE_BYTES = 4L << 20;
+    static final long GRACE_BYTES = 4L << 20;
 
     private static final int GRACE_WRITES = 32;
 
+    private final Set<String> exempt = ConcurrentHashMap.newKeySet();
     private volatile boolean isLow;
 
     private volatile boolean isFull;
@@ -30,6 +34,15 @@ public final class SpaceReserve {
     /** Returns whether no more commands may be written, because the storage has too little free space. */
     public boolean isFull() {
         return isFull;
+    }
+
+    /** Lets the future replicas of a group accept commands for as long as the storage can write. Any thread. */
+    public void exempt(String group) {
+        exempt.add(group);
+    }
+
+    boolean isExempt(String group) {
+        return exempt.contains(group);
     }
 
     /** Counts a write of this size against the reserve. Log lane. */

@@ -58,7 +58,7 @@ final class CommandWaits {
         // A sleeping leader may keep a hold on proposals until it has something to propose.
         Holds holds = loop.holds();
         names.addAll(isCommandLate ? holds.names(0) : holds.names(LONG_WAIT.toNanos(), Holds.Scope.PROPOSALS));
-        addIf(disk.space().isFull(), "free disk space");
+        addIf(loop.context().space().isFull(), "free disk space");
         addIf(
                 disk.isWritingSince(longAgoNanos)
                         || (isCommandLate && loop.log().tail().isFullWith(0)),

@@ -94,7 +94,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
             return Optional.of("not a member of the group");
         } else if (parts.loop.end().progress().leader().isEmpty()) {
             return Optional.of("no leader is known");
-        } else if (context.node().log().space().isFull()) {
+        } else if (context.space().isFull()) {
             return Optional.of("the disk is nearly full");
         }
         return parts.loop

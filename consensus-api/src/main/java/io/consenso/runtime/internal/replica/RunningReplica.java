@@ -446,6 +446,10 @@ public final class RunningReplica implements ServedReplica {
         return parts.loop.end().fault();
     }
 
+    public void setWantsOtherVoters(boolean wants) {
+        context.space().setWantsOtherVoters(wants);
+    }
+
     public void snapshotNeeded() {
         parts.snapshots.demand().storageAsks();
     }

@@ -67,7 +67,7 @@ final class SnapshotExchange extends LoopTask {
     }
 
     private void want(Progress progress) {
-        boolean isFull = loop.context().node().log().space().isFull();
+        boolean isFull = !loop.context().space().allowsFetch();
         snapshots.transfer().want(isFull ? Optional.empty() : progress.fetch().or(() -> requested));
     }
 

@@ -12,7 +12,7 @@ import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.node.SpaceReserve;
+import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.wire.Envelope;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     private static final long ANSWER_NANOS = Duration.ofMillis(250).toNanos();
 
     private final PeerId self;
-    private final SpaceReserve disk;
+    private final GroupSpace disk;
     private final EngineFactory<?> protocol;
     private final Holds.Hold admission;
     private final Holds.Hold proposals;
@@ -58,7 +58,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     public DiskSpace(ReplicaLoop<?> loop) {
         super(loop);
         self = loop.context().self();
-        disk = loop.context().node().log().space();
+        disk = loop.context().space();
         protocol = loop.setup().engine();
         String name = "free disk space";
         admission = loop.holds().create(name, Holds.Scope.ADMISSION);
@@ -156,6 +156,8 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         int mayHaveSpace =
                 nowNanos - epochAtNanos < ANSWER_NANOS ? members.voters().size() - low.size() : usable.size();
         isRefusing = isLeader && !low.isEmpty() && mayHaveSpace < quorum;
+        disk.setRefusing(isRefusing
+                || progress.leader().filter(leader -> has(leader, REFUSING)).isPresent());
         refusal = refusal(progress, low);
         if (isLeader && low.contains(self) && usable.size() >= quorum && nowNanos >= handOverAtNanos) {
             handOverAtNanos = nowNanos + HAND_OVER_PAUSE_NANOS;

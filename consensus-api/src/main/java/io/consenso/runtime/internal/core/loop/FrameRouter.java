@@ -12,9 +12,9 @@ import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.WriteCounts;
 import io.consenso.runtime.internal.core.loop.LoopLane.Place;
 import io.consenso.runtime.internal.node.AddressBook;
+import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.node.SpaceReserve;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -39,7 +39,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private final ReplicaLoop<M> loop;
     private final ReplicaContext context;
     private final AddressBook addresses;
-    private final SpaceReserve reserve;
+    private final GroupSpace space;
     private final LoopLane lane;
     private final Inbox inbox;
     private final LoopTasks tasks;
@@ -58,7 +58,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         memory = loop.memory();
         context = loop.context();
         addresses = context.node().addresses();
-        reserve = context.node().log().space();
+        space = context.space();
         lane = loop.lane();
         inbox = lane.inbox();
         tasks = loop.tasks();
@@ -252,17 +252,10 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         List<Entry> requested = protocol.requestedEntries(message);
         boolean hasEntries = !entries.isEmpty() || !requested.isEmpty();
         if (hasEntries
-                && (lacksSpaceFor(entries) || lacksSpaceFor(requested) || !memory.tryReserve(entries, requested))) {
+                && (!space.tryAdmit(entries) || !space.tryAdmit(requested) || !memory.tryReserve(entries, requested))) {
             dropped();
         } else {
             current.get().receive(from, message);
         }
-    }
-
-    /** A full disk still takes the entries that elect a leader and change the members. */
-    private boolean lacksSpaceFor(List<Entry> entries) {
-        return reserve.isFull()
-                && entries.stream()
-                        .anyMatch(entry -> entry.kind() == Entry.Kind.COMMANDS || entry.kind() == Entry.Kind.OMITTED);
     }
 }

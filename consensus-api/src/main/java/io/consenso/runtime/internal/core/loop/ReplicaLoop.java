@@ -23,8 +23,8 @@ import io.consenso.runtime.internal.core.request.Forwarder;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
+import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.node.SpaceReserve;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.spi.Host;
@@ -51,7 +51,7 @@ public final class ReplicaLoop<M> {
     private final GroupSetup<M> setup;
     private final Host host;
     private final boolean isAudited;
-    private final SpaceReserve reserve;
+    private final GroupSpace reserve;
     private final LoopTasks tasks = new LoopTasks();
     private final Holds holds;
     private final LoopLane lane;
@@ -89,7 +89,7 @@ public final class ReplicaLoop<M> {
         this.log = log;
         host = context.node().host();
         isAudited = host instanceof AuditingHost;
-        reserve = context.node().log().space();
+        reserve = context.space();
         holds = new Holds(host);
         lane = new LoopLane(context, this::run);
         inbox = lane.inbox();
