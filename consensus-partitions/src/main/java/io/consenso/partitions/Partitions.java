@@ -32,6 +32,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -167,9 +169,26 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
     }
 
     /**
-     * Closes the replicas. If this node is not wanted any more, first waits until its copies have moved, at most {@link
-     * Builder#drainTimeout}; calls work meanwhile. Then unanswered calls fail as in {@link Client#close}. Calling it again has no
-     * effect.
+     * Waits until the copies of this node have moved to others, after it was taken from the wanted members. The wait lasts
+     * while the moves make progress; see {@link Builder#drainTimeout}. Calls work meanwhile, and afterwards.
+     *
+     * @return true if this node has no copies left; false, without waiting for moves, if it is still wanted or has never
+     *     read the wanted members
+     * @throws TimeoutException if copies are left, so that the data of this node is still needed. The message says why. The
+     *     moves go on, and you may call this method again
+     */
+    public boolean drain() throws TimeoutException, InterruptedException {
+        return running.drain(Long.MAX_VALUE);
+    }
+
+    /** Does the same as {@link #drain()}, but gives up after this time even if the moves make progress. */
+    public boolean drain(Duration limit) throws TimeoutException, InterruptedException {
+        return running.drain(Math.max(0, TimeUnit.NANOSECONDS.convert(limit)));
+    }
+
+    /**
+     * Closes the replicas. First waits like {@link #drain()}, unless the last call of that method has given up. If copies are
+     * left, it only logs a warning. Unanswered calls fail as in {@link Client#close}. Calling it again has no effect.
      */
     @Override
     public void close() {
@@ -289,7 +308,10 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
             return this;
         }
 
-        /** Sets how long {@link Partitions#close} waits for the copies of an unwanted node to move. Default: 10 minutes. */
+        /**
+         * Sets how long {@link Partitions#drain()} and {@link Partitions#close} wait while no move makes progress. They also
+         * give up if no copy has left this node for 100 times as long. Zero turns the wait off. Default: 10 minutes.
+         */
         public Builder drainTimeout(Duration timeout) {
             drainTimeout = checked("drainTimeout", timeout);
             return this;

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param identity that of the directory
  * @param survivors the nodes that have reported since the last new disk has started
  * @param overdue the nodes that have been silent for longer than the operator allows
+ * @param unavailable the wanted nodes that have been silent or full for the grace period
  * @param isInGracePeriod whether the leader or the list is so new that more nodes may soon report
  */
 record ClusterView(
@@ -34,6 +35,7 @@ record ClusterView(
         ReportIndex reportIndex,
         Set<String> survivors,
         Set<String> overdue,
+        Set<String> unavailable,
         boolean isInGracePeriod) {
 
     /** Rule 2: a directory that is older than the founding learns its end from the nodes. */

@@ -35,6 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,12 @@ public final class Controller {
     private @Nullable Inputs decidedOn;
     private Optional<Plan> plan = Optional.empty();
     private Optional<Overview> overview = Optional.empty();
+    private long plannedAtNanos;
+    private Set<String> shortOfSpace = Set.of();
+    private boolean isMoving;
+
+    /** Advice about disks and zones. It may last for ever, so the placement counts as settled in spite of it. */
+    private List<String> warnings = List.of();
 
     private record Versioned(long version, Assignment assignment) {}
 
@@ -81,6 +88,7 @@ public final class Controller {
             Set<String> answering,
             Set<String> survivors,
             Set<String> overdue,
+            Set<String> unavailable,
             WantedList list,
             boolean isInGracePeriod) {}
 
@@ -119,8 +127,9 @@ public final class Controller {
         if (own != null && own.version() != report.getAssignmentVersion()) {
             reply.setAssignmentVersion(own.version()).setAssignment(own.assignment());
         }
-        overview.ifPresent(known -> reply.setAdvice(String.join("; ", versions.withAdvice(known.advice()))));
-        reply.setVersion(versions.version());
+        overview.map(known -> Stream.concat(known.advice().stream(), warnings.stream()))
+                .ifPresent(lines -> reply.setAdvice(String.join("; ", versions.withAdvice(lines.toList()))));
+        reply.setVersion(versions.version()).setMoving(isMoving);
         return reply.setSequence(report.getSequence()).setDirectory(identity());
     }
 
@@ -134,7 +143,9 @@ public final class Controller {
 
     /** Returns the placement, once the nodes have had the time to report. */
     public Optional<Picture> picture() {
-        return overview.map(Overview::picture).map(versions::addTo);
+        return overview.map(Overview::picture)
+                .map(picture -> picture.toBuilder().addAllAdvice(warnings).build())
+                .map(versions::addTo);
     }
 
     /** Decides, if anything has changed. */
@@ -149,6 +160,7 @@ public final class Controller {
         long nowNanos = host.nanoTime();
         WantedList list = lists.get();
         listSinceNanos = list.isSettled() ? listSinceNanos : nowNanos;
+        expirePlan(nowNanos);
         Table table = machine.table();
         SortedMap<String, Reports.NodeReport> fresh = reports.fresh(nowNanos);
         // Until then, a node that has not reported may only be looking for this leader.
@@ -161,6 +173,9 @@ public final class Controller {
                 fresh.keySet(),
                 reports.survivors(),
                 overdue(list, nowNanos),
+                list.members().keySet().stream()
+                        .filter(node -> reports.isUnavailable(node, nowNanos))
+                        .collect(Collectors.toSet()),
                 list,
                 nowNanos - listSinceNanos < settings.graceNanos());
         if (!inputs.equals(decidedOn) && (isComplete || overview.isPresent())) {
@@ -174,7 +189,18 @@ public final class Controller {
                     new ReportIndex(fresh),
                     inputs.survivors(),
                     inputs.overdue(),
+                    inputs.unavailable(),
                     inputs.isInGracePeriod()));
+        }
+    }
+
+    /** Free space changes all the time, and planning is costly. So only a plan that lacks space is renewed, at intervals. */
+    private void expirePlan(long nowNanos) {
+        if (nowNanos - plannedAtNanos > settings.graceNanos()
+                && plan.filter(known -> known.basis().isLimited() || !shortOfSpace.isEmpty())
+                        .isPresent()) {
+            plan = Optional.empty();
+            decidedOn = null;
         }
     }
 
@@ -193,14 +219,31 @@ public final class Controller {
         List<Row> rows = corrected(view);
         Map<String, String> zones = Plan.eligible(view, nodes.values());
         Optional<String> blocker = blocker(view, nodes, rows).or(() -> new Planner(zones).blocker(settings.copies()));
-        if (blocker.isPresent()) {
-            plan = Optional.empty();
-        } else {
-            Plan next = plan.filter(known -> known.zones().equals(zones)).orElseGet(() -> Plan.of(view, zones, rows));
-            plan = Optional.of(view.isFounded() ? next.withLeaders(view, rows) : next);
+        Capacities capacities = new Capacities(view, rows);
+        plan = plan.filter(known -> blocker.isEmpty() && known.suits(view, zones));
+        if (plan.isEmpty() && blocker.isEmpty()) {
+            plan = Optional.of(Plan.of(view, zones, rows, capacities));
+            plannedAtNanos = host.nanoTime();
         }
+        plan = plan.map(known -> view.isFounded() ? known.withLeaders(view, rows) : known);
+        shortOfSpace =
+                plan.map(known -> known.shortOfSpace(view, rows, capacities)).orElse(Set.of());
+        warnings = warnings();
+        isMoving = rows.stream().anyMatch(view.reportIndex()::isMoving);
         publish(new Overview(view, plan, blocker));
-        log(view, nodes, new MoveScheduler(view, plan, nodes, zones.keySet()).apply(rows));
+        log(view, nodes, new MoveScheduler(view, plan, nodes, zones.keySet(), capacities).apply(rows));
+    }
+
+    private List<String> warnings() {
+        List<String> lines = new ArrayList<>();
+        Overview.listed(List.copyOf(shortOfSpace))
+                .ifPresent(
+                        nodes -> lines.add("the disks of " + nodes + " have too little space, and copies move only to"
+                                + " nodes that have enough; if that lasts, enlarge these disks, or add nodes"
+                                + (settings.zone().isEmpty() ? "" : " in their zones")));
+        plan.flatMap(known -> new Planner(known.zones()).zoneRisk(settings.copies()))
+                .ifPresent(lines::add);
+        return lines;
     }
 
     private List<Row> corrected(ClusterView view) {

@@ -29,6 +29,7 @@ final class MoveScheduler {
     private final Optional<Plan> plan;
     private final Map<String, NodeEntry> nodes;
     private final Set<String> eligible;
+    private final Capacities capacities;
     private final boolean mayFound;
     private final boolean isFounded;
 
@@ -41,17 +42,25 @@ final class MoveScheduler {
     /** The nodes that have not reported a copy that they should receive, and the new disks that a move would keep unready. */
     private final Set<String> starting = new HashSet<>();
 
-    MoveScheduler(ClusterView view, Optional<Plan> plan, Map<String, NodeEntry> nodes, Set<String> eligible) {
+    MoveScheduler(
+            ClusterView view,
+            Optional<Plan> plan,
+            Map<String, NodeEntry> nodes,
+            Set<String> eligible,
+            Capacities capacities) {
         this.view = view;
         this.plan = plan;
         this.nodes = nodes;
         this.eligible = eligible;
+        this.capacities = capacities;
         reportIndex = view.reportIndex();
         mayFound = mayFound(view);
         isFounded = view.isFounded();
         starting.addAll(isFounded ? MissingCopies.soonReady(view, plan) : Set.of());
         spread = Comparator.comparingLong(this::pairsInOneZone)
                 .thenComparingLong(this::silent)
+                .thenComparingLong(
+                        wanted -> wanted.stream().filter(reportIndex::isFull).count())
                 .thenComparingLong(
                         wanted -> -wanted.stream().filter(eligible::contains).count());
     }
@@ -90,9 +99,17 @@ final class MoveScheduler {
     }
 
     private Row withEligibleLost(Row row) {
-        List<String> lost =
-                row.getLostList().stream().filter(eligible::contains).toList();
+        List<String> lost = row.getLostList().stream()
+                .filter(node -> eligible.contains(node) && !isPassedOver(row, node))
+                .toList();
         return row.toBuilder().clearLost().addAllLost(lost).build();
+    }
+
+    /** Returns whether the plan has another node for a lost copy, because its own node has no space for it. */
+    private boolean isPassedOver(Row row, String node) {
+        return capacities.lacksSpace(row, node)
+                && plan.filter(known -> !known.target(row.getPartition()).contains(node))
+                        .isPresent();
     }
 
     /**
@@ -182,14 +199,17 @@ final class MoveScheduler {
                 // Start the moves to a node one after another, or their costly steps would coincide. A busy node
                 // reports its new copy later, and so gets the next move later.
                 .filter(node -> lacksCopy || !starting.contains(node))
-                .filter(node -> isClean(row, node) || isStillHolder(row, node))
+                .filter(node -> (isClean(row, node) && capacities.fits(row, node)) || isStillHolder(row, node))
                 .filter(node ->
                         receiving.getOrDefault(node, 0) < MOVES_MAX && sending.getOrDefault(leader, 0) < MOVES_MAX)
                 .map(node -> Stream.concat(row.getWantedList().stream(), Stream.of(node))
                         .toList())
                 .flatMap(more -> more.size() > target.size() ? withoutOne(more, surplus) : Stream.of(more))
                 .min(spread);
-        next.ifPresent(wanted -> count(row, leader, wanted.get(wanted.size() - 1)));
+        next.map(wanted -> wanted.get(wanted.size() - 1)).ifPresent(joining -> {
+            count(row, leader, joining);
+            capacities.reserve(row, joining);
+        });
         return next;
     }
 

@@ -85,7 +85,7 @@ final class Overview {
         return listed(rows.map(Row::getPartition).toList()).map(numbers -> "the partitions " + numbers + " " + text);
     }
 
-    private static Optional<String> listed(List<?> all) {
+    static Optional<String> listed(List<?> all) {
         int shown = Math.min(all.size(), NAMED_MAX);
         return all.isEmpty()
                 ? Optional.empty()

@@ -40,6 +40,19 @@ final class ReportIndex {
         return nodes.containsKey(node);
     }
 
+    boolean isFull(String node) {
+        Reports.NodeReport reported = nodes.get(node);
+        return reported != null && reported.isFull();
+    }
+
+    /** Returns whether a new copy of the partition runs, and has not reported that it is stuck. */
+    boolean isMoving(Row row) {
+        return Table.joining(row).stream()
+                .map(node -> of(row.getPartition()).getOrDefault(node, Holding.getDefaultInstance()))
+                .anyMatch(copy -> copy.getStage() != Holding.Stage.NOT_STARTED
+                        && copy.getProblem().isEmpty());
+    }
+
     List<String> nodesWhere(Predicate<NodeState> test) {
         return nodes.entrySet().stream()
                 .filter(node -> test.test(node.getValue().state()))

@@ -29,12 +29,17 @@ final class Reports {
     private final Set<String> survivors = new HashSet<>();
 
     /** What a node has said. */
-    record NodeReport(NodeState state, Holdings holdings) {}
+    record NodeReport(NodeState state, Holdings holdings) {
+        boolean isFull() {
+            return state.hasFreeBytes() && state.getFreeBytes() == 0;
+        }
+    }
 
     private static final class Session {
         private long ticket;
         private long holdingsVersion;
         private long heardAtNanos;
+        private long hadSpaceAtNanos;
         private @Nullable NodeReport reported;
     }
 
@@ -65,6 +70,9 @@ final class Reports {
             session.reported = now;
             session.holdingsVersion = report.getHoldingsVersion();
             session.heardAtNanos = nowNanos;
+            if (before == null || !now.isFull()) {
+                session.hadSpaceAtNanos = nowNanos;
+            }
         }
         if (isInOrder || session.ticket == 0) {
             session.ticket = random.nextLong() | 1;
@@ -93,6 +101,13 @@ final class Reports {
             }
         });
         return fresh;
+    }
+
+    /** Returns whether the node has been silent or full for longer than a restart or a compaction usually takes. */
+    boolean isUnavailable(String node, long nowNanos) {
+        Session session = sessions.get(node);
+        long sinceNanos = session == null || session.reported == null ? beganNanos : session.hadSpaceAtNanos;
+        return nowNanos - sinceNanos > settings.graceNanos();
     }
 
     /** Returns for how long this leader has not heard the node. The time before its election does not count. */

@@ -149,6 +149,11 @@ final class DirectoryLink {
         return bootstrap.missesAnswers(reader.get());
     }
 
+    /** Returns whether the directory answers, and knows of a move that makes progress. */
+    boolean isMoving() {
+        return leader.isPresent() && last.getMoving();
+    }
+
     Optional<Controller> controller() {
         return leading.map(Leading::controller);
     }

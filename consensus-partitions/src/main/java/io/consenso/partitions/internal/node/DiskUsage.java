@@ -45,7 +45,8 @@ final class DiskUsage {
         long errorBytes = now.entrySet().stream()
                 .mapToLong(size -> Math.abs(size.getValue() - sizes.getOrDefault(size.getKey(), 0L)))
                 .sum();
-        if (errorBytes > totalBytes / PRECISION || (errorBytes > 0 && !now.keySet().equals(sizes.keySet()))) {
+        if (errorBytes > totalBytes / PRECISION
+                || (errorBytes > 0 && !now.keySet().equals(sizes.keySet()))) {
             sizes = now;
             revision++;
         }

@@ -26,11 +26,10 @@ import io.consenso.spi.Surroundings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +60,8 @@ public final class PartitionNode {
     private final RolloutWatch rollout;
     private final Router router;
     private final AtomicBoolean isClosing = new AtomicBoolean();
-    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
-    private volatile boolean isDraining;
+    private final Drain drain;
+    private volatile boolean hasGivenUpDrain;
     private volatile boolean isClosed;
 
     private PartitionNode(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
@@ -72,6 +71,8 @@ public final class PartitionNode {
         name = settings.names().set() + "/" + self;
         host = node.host();
         access = new NodeAccess(node);
+        // Only the directory can move copies away from full disks.
+        access.exemptFromReserve(settings.group(Names.DIRECTORY));
         store = new LocalStore(settings, access, node.self());
         leaders = new LeaderLog(name);
         replicas = new LocalReplicas(settings, factory, node, access, leaders);
@@ -81,6 +82,7 @@ public final class PartitionNode {
         agent = new Agent(settings, node, channel, store, replicas);
         version = new LocalVersion(settings, access);
         link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader, version);
+        drain = new Drain(settings, host, self, store, agent, reader);
         lookups = new Lookups(channel, store, replicas, agent, reader, link);
         waits = new WaitLog(LOG, name, Level.INFO, QUIET_NANOS, settings.intervalNanos());
         health = new NodeHealth(
@@ -158,55 +160,50 @@ public final class PartitionNode {
     }
 
     private void tick() {
+        Lanes.runLogged(() -> agent.inventory().disk().tick(access, replicas.all()));
         link.tick();
-        agent.inventory().disk().tick(access, replicas.all());
         rollout.tick();
         waits.update(health.awaited(), host.nanoTime());
         leaders.tick(host.nanoTime());
-        if (isDraining && isDrained()) {
-            drained.complete(true);
-        }
+        drain.setMoving(link.isMoving());
     }
 
-    /** If the source fails, its last list counts. */
-    private boolean isDrained() {
-        Map<String, String> wanted = reader.get().members();
-        boolean isNeeded = !agent.inventory().published().partitions().isEmpty()
-                || agent.desired().duties().values().stream()
-                        .anyMatch(duty -> duty.getWantedList().contains(self))
-                || store.record().getPromisedList().stream()
-                        .anyMatch(founder -> founder.getId().equals(self));
-        return wanted.isEmpty() || wanted.containsKey(self) || !isNeeded;
+    /** Returns true when the copies have moved, and false if this node is wanted. */
+    public boolean drain(long limitNanos) throws TimeoutException, InterruptedException {
+        Drain.State state = isClosed ? drain.state() : awaitDrain(limitNanos);
+        hasGivenUpDrain = state == Drain.State.HAS_COPIES;
+        if (state != Drain.State.HAS_COPIES) {
+            return state == Drain.State.DRAINED;
+        } else if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        throw new TimeoutException(name + " still has copies: " + whyNotDrained());
+    }
+
+    private Drain.State awaitDrain(long limitNanos) {
+        return drain.await(
+                limitNanos, () -> LOG.info("{}: is not wanted any more, and stops when its copies have moved", name));
+    }
+
+    private String whyNotDrained() {
+        return advice().orElse("they need more time")
+                + ". Keep the data of this node, and run it until they have moved";
     }
 
     public void close() {
         Surroundings.runOnPlatformThread(host, () -> {
             if (isClosing.compareAndSet(false, true)) {
-                drain();
+                if ((hasGivenUpDrain ? drain.state() : awaitDrain(Long.MAX_VALUE)) == Drain.State.HAS_COPIES) {
+                    LOG.warn("{}: stops before its copies have moved: {}", name, whyNotDrained());
+                }
                 end();
             }
         });
     }
 
-    private void drain() {
-        long timeoutNanos = settings.drainTimeout().toNanos();
-        // The list may have changed a moment ago.
-        host.await(reader.readNow(), Math.min(settings.settleNanos(), timeoutNanos));
-        if (!isDrained()) {
-            LOG.info("{}: is not wanted any more, and stops when its copies have moved", name);
-            isDraining = true;
-            host.await(drained, timeoutNanos);
-            if (!drained.isDone()) {
-                LOG.warn(
-                        "{}: stops before its copies have moved: {}",
-                        name,
-                        advice().orElse("they need more time; raise drainTimeout"));
-            }
-        }
-    }
-
     private void end() {
         isClosed = true;
+        drain.close();
         router.close();
         channel.close();
         channel.lane().close();

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -19,7 +21,7 @@ import java.util.stream.IntStream;
  *
  * <p>It fills the vacancies greedily. Then it shifts load along the cheapest paths from the fullest node to one that has at
  * least two items less, as in the semi-matchings of Harvey, Ladner, Lovasz and Tamir (2003). Where no such path is left,
- * the loads are optimal. Items and nodes are numbered from 0.
+ * the loads are optimal, unless the {@link Capacity} of a node is in the way. Items and nodes are numbered from 0.
  */
 final class Balancer {
     /** One moved copy outweighs all preferences among the items. */
@@ -29,8 +31,15 @@ final class Balancer {
 
     private final List<List<Integer>> origins;
     private final Rule rule;
+    private final IntToLongFunction sizes;
+
+    /** What each node can still take. An item that leaves its origin frees nothing, because it may leave last. */
+    private final List<Capacity> capacities;
+
     private final List<List<Integer>> places = new ArrayList<>();
     private final List<Set<Integer>> items = new ArrayList<>();
+
+    private boolean isLimited;
 
     /** Says where an item may be. */
     interface Rule {
@@ -41,10 +50,12 @@ final class Balancer {
     /** The last step of the cheapest known path to a node. */
     private record Shift(int item, int from, int cost) {}
 
-    private Balancer(int nodes, List<List<Integer>> origins, Rule rule) {
+    Balancer(List<Capacity> capacities, List<List<Integer>> origins, IntToLongFunction sizes, Rule rule) {
+        this.capacities = new ArrayList<>(capacities);
         this.origins = origins;
+        this.sizes = sizes;
         this.rule = rule;
-        for (int node = 0; node < nodes; node++) {
+        for (int node = 0; node < capacities.size(); node++) {
             items.add(new LinkedHashSet<>());
         }
         for (int item = 0; item < origins.size(); item++) {
@@ -56,16 +67,23 @@ final class Balancer {
     }
 
     /** Returns the nodes of each item: as many as {@code copies}, or as the rule allows. */
-    static List<List<Integer>> balance(int nodes, List<List<Integer>> origins, int copies, Rule rule) {
-        Balancer balancer = new Balancer(nodes, origins, rule);
+    List<List<Integer>> balance(int copies) {
         for (int item = 0; item < origins.size(); item++) {
-            balancer.trim(item, copies);
+            trim(item, copies);
         }
         for (int item = 0; item < origins.size(); item++) {
-            balancer.fill(item, copies);
+            fill(item, copies);
         }
-        balancer.level();
-        return balancer.places;
+        level();
+        for (int node = 0; node < items.size(); node++) {
+            shed(node);
+        }
+        return places;
+    }
+
+    /** Returns whether the capacity of a node may have affected the result. */
+    boolean isLimited() {
+        return isLimited;
     }
 
     private int load(int node) {
@@ -75,11 +93,26 @@ final class Balancer {
     private void put(int item, int node) {
         places.get(item).add(node);
         items.get(node).add(item);
+        charge(item, node, sizes.applyAsLong(item));
     }
 
     private void take(int item, int node) {
         places.get(item).remove(Integer.valueOf(node));
         items.get(node).remove(item);
+        charge(item, node, -sizes.applyAsLong(item));
+    }
+
+    private void charge(int item, int node, long bytes) {
+        if (!origins.get(item).contains(node)) {
+            capacities.set(node, capacities.get(node).after(bytes));
+        }
+    }
+
+    private boolean fitsEasily(int item, int node) {
+        boolean fits = capacities.get(node).fitsEasily(sizes.applyAsLong(item))
+                || origins.get(item).contains(node);
+        isLimited |= !fits;
+        return fits;
     }
 
     /** Keeps the item on the emptiest of its nodes that the rule allows together. */
@@ -94,19 +127,42 @@ final class Balancer {
         }
     }
 
+    /** An item that fits nowhere still gets a node, and waits for it. Otherwise it would lose a copy. */
     private void fill(int item, int copies) {
-        while (places.get(item).size() < copies) {
-            int best = -1;
-            for (int node = 0; node < items.size(); node++) {
-                if ((best < 0 || rank(item, node) < rank(item, best)) && mayShift(item, -1, node)) {
-                    best = node;
-                }
-            }
-            if (best < 0) {
+        for (int missing = copies - places.get(item).size(); missing > 0; missing--) {
+            emptiest(item, -1, node -> fitsEasily(item, node))
+                    .or(() -> emptiest(item, -1, node -> capacities.get(node).fits(sizes.applyAsLong(item))))
+                    .or(() -> emptiest(item, -1, node -> true))
+                    .ifPresent(node -> put(item, node));
+        }
+    }
+
+    /** Takes the largest items from a node that has too many. */
+    private void shed(int from) {
+        List<Integer> largestFirst = new ArrayList<>(items.get(from));
+        largestFirst.sort(Comparator.comparingLong(item -> -sizes.applyAsLong(item)));
+        for (int item : largestFirst) {
+            if (load(from) <= capacities.get(from).copiesMax()) {
                 return;
             }
-            put(item, best);
+            emptiest(item, from, node -> load(node) < capacities.get(node).copiesMax() && fitsEasily(item, node))
+                    .ifPresent(node -> {
+                        take(item, from);
+                        put(item, node);
+                    });
         }
+    }
+
+    private Optional<Integer> emptiest(int item, int from, IntPredicate hasSpace) {
+        int best = -1;
+        for (int node = 0; node < items.size(); node++) {
+            if ((best < 0 || rank(item, node) < rank(item, best))
+                    && mayShift(item, from, node)
+                    && hasSpace.test(node)) {
+                best = node;
+            }
+        }
+        return best < 0 ? Optional.empty() : Optional.of(best);
     }
 
     /** Scatters the items among equally loaded nodes, so that many nodes share the work of one that fails. */
@@ -184,7 +240,7 @@ final class Balancer {
             boolean leavesOrigin = origin.contains(from);
             for (int to : unvisited) {
                 int cost = base + moved + (leavesOrigin && !origin.contains(to) ? MOVE_COST : 0);
-                if (cost < cost(reached, to) && mayShift(item, from, to)) {
+                if (cost < cost(reached, to) && mayShift(item, from, to) && fitsEasily(item, to)) {
                     reached.put(to, new Shift(item, from, cost));
                 }
             }

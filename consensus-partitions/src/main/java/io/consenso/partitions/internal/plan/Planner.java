@@ -11,10 +11,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Places copies: over the zones first, then evenly, then with few moves. The result depends only on the arguments. */
+/**
+ * Places copies: over the zones first, then where there is space, then evenly, then with few moves. The result depends only on
+ * the arguments.
+ */
 public final class Planner {
     /** With fewer zones, one of them has half of the copies. */
     private static final int ZONES_MIN = 3;
@@ -28,8 +33,24 @@ public final class Planner {
     /** The number of the zone of each node. A node without a zone is one by itself. */
     private final int[] zoneOf;
 
-    /** @param zones the zone of each node that may hold copies; an empty text is none */
+    private final Function<String, Capacity> capacities;
+    private final IntToLongFunction sizes;
+    private boolean isLimited;
+
+    /** Creates a planner for nodes that can take any copy. */
     public Planner(Map<String, String> zones) {
+        this(zones, node -> Capacity.UNLIMITED, partition -> 0);
+    }
+
+    /**
+     * Creates a planner that respects the capacity of each node.
+     *
+     * @param zones the zone of each node that may hold copies; an empty text is none
+     * @param sizes the size of each partition, in bytes
+     */
+    public Planner(Map<String, String> zones, Function<String, Capacity> capacities, IntToLongFunction sizes) {
+        this.capacities = capacities;
+        this.sizes = sizes;
         this.zones = new TreeMap<>(zones);
         nodes = List.copyOf(this.zones.keySet());
         List<String> named = List.copyOf(this.zones.values());
@@ -56,6 +77,23 @@ public final class Planner {
                     + named + "; add nodes in another zone, or give a zone to no node");
         }
         return Optional.empty();
+    }
+
+    /** Returns why the loss of one zone can cost a partition its majority, with the remedy. */
+    public Optional<String> zoneRisk(int copies) {
+        int inOneZone = perZoneMax(copies);
+        if (zones.containsValue("") || 2 * inOneZone < copies) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the partitions do not survive the loss of a zone, because one zone holds " + inOneZone + " of "
+                        + copies + " copies; use 3 copies in 3 zones"
+                        + (copies > ZONES_MIN ? ", or add nodes in other zones" : ", or give a zone to no node"));
+    }
+
+    /** Returns whether more capacity might have changed one of the results so far. */
+    public boolean isLimited() {
+        return isLimited;
     }
 
     /** Returns the sorted nodes that should hold each partition, given those that hold it now. */
@@ -85,17 +123,20 @@ public final class Planner {
 
     /** Returns the smallest limit on the copies in one zone with which all copies have a place. */
     private int perZoneMax(int copies) {
-        int[] sizes = new int[zoneOf.length];
-        Arrays.stream(zoneOf).forEach(zone -> sizes[zone]++);
+        int[] counts = new int[zoneOf.length];
+        Arrays.stream(zoneOf).forEach(zone -> counts[zone]++);
         return IntStream.range(1, copies)
                 .filter(limit ->
-                        Arrays.stream(sizes).map(size -> Math.min(size, limit)).sum() >= copies)
+                        Arrays.stream(counts).map(size -> Math.min(size, limit)).sum() >= copies)
                 .findFirst()
                 .orElse(copies);
     }
 
     private List<List<String>> balance(List<List<String>> current, int copies, Balancer.Rule rule) {
-        return Balancer.balance(nodes.size(), numbered(current), copies, rule).stream()
+        Balancer balancer = new Balancer(nodes.stream().map(capacities).toList(), numbered(current), sizes, rule);
+        List<List<Integer>> balanced = balancer.balance(copies);
+        isLimited |= balancer.isLimited();
+        return balanced.stream()
                 .map(places -> places.stream().sorted().map(nodes::get).toList())
                 .toList();
     }

@@ -21,6 +21,7 @@ import io.consenso.runtime.Backup;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.internal.partitions.SimulatedPartitions;
@@ -63,6 +64,9 @@ public final class PartitionedCluster implements AutoCloseable {
     /** Runs in each process after the start of its partitions. */
     public Consumer<Partitions> afterStart = partitions -> {};
 
+    /** Returns the storage of a node at each of its starts. */
+    public Function<SimulatedNode, Storage> storages = SimulatedNode::storage;
+
     private final EngineFactory<?> engine;
     private final SimulatedPartitions nodes;
     private final ch.qos.logback.classic.Logger logger =
@@ -95,7 +99,17 @@ public final class PartitionedCluster implements AutoCloseable {
         simulation = new Simulation(seed);
         this.engine = engine;
         this.count = count;
-        nodes = new SimulatedPartitions(simulation, NAME, this::start);
+        nodes = new SimulatedPartitions(simulation, NAME, new SimulatedPartitions.Program() {
+            @Override
+            public Partitions start(SimulatedNode process, Node node) throws IOException {
+                return PartitionedCluster.this.start(process, node);
+            }
+
+            @Override
+            public Storage storage(SimulatedNode process) {
+                return storages.apply(process);
+            }
+        });
         log.start();
         logger.addAppender(log);
     }

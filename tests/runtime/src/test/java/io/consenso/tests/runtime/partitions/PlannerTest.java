@@ -4,15 +4,18 @@ package io.consenso.tests.runtime.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.partitions.internal.plan.Capacity;
 import io.consenso.partitions.internal.plan.Planner;
 import io.consenso.testkit.trial.Seeds;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -124,6 +127,56 @@ class PlannerTest {
             assertFewMoves(before, nodes(110, zones), after);
             assertFewMoves(after, nodes(100, zones), replan(after, nodes(100, zones), 3));
         }
+    }
+
+    @Test
+    void aZoneWithHalfOfTheCopiesIsARisk() {
+        assertThat(IntStream.rangeClosed(1, 9)
+                        .filter(copies ->
+                                new Planner(nodes(9, 3)).zoneRisk(copies).isPresent()))
+                .containsExactly(1, 2, 4);
+        assertThat(new Planner(nodes(4, 4)).zoneRisk(4)).isEmpty();
+        assertThat(new Planner(nodes(4, 0)).zoneRisk(2)).isEmpty();
+        Map<String, String> lopsided = nodes(5, 1);
+        lopsided.putAll(Map.of("n0", "a", "n1", "b"));
+        assertThat(new Planner(lopsided).zoneRisk(5)).isPresent();
+    }
+
+    @Test
+    @Tag("slow")
+    void plansComeToRestOnAnyDisksAndFillNone() {
+        for (int seed = 0; seed < Seeds.share(3_000); seed++) {
+            RandomGenerator random = new SplittableRandom(seed);
+            Map<String, String> nodes = nodes(random.nextInt(4, 10), random.nextBoolean() ? 0 : 3);
+            long[] sizes = random.longs(random.nextInt(1, 30), 1, 100).toArray();
+            Map<String, Long> volumes = new TreeMap<>();
+            nodes.keySet().forEach(node -> volumes.put(node, random.nextLong(100L * sizes.length)));
+            List<List<String>> plan = new Planner(nodes(4, 3)).copies(none(sizes.length), 3);
+            List<List<String>> before = List.of();
+            for (int round = 0; !plan.equals(before); round++) {
+                assertThat(round).as("seed %s", seed).isLessThan(40);
+                before = plan;
+                Function<String, Capacity> had = capacities(before, sizes, volumes);
+                plan = new Planner(nodes, had, partition -> sizes[partition]).copies(before, 3);
+                Function<String, Capacity> has = capacities(plan, sizes, volumes);
+                assertThat(plan).allMatch(holders -> holders.size() == 3);
+                assertThat(nodes.keySet())
+                        .allMatch(node ->
+                                has.apply(node).fits(0) || !had.apply(node).fits(0));
+            }
+        }
+    }
+
+    private static Function<String, Capacity> capacities(
+            List<List<String>> plan, long[] sizes, Map<String, Long> volumes) {
+        return node -> {
+            LongSummaryStatistics held = IntStream.range(0, sizes.length)
+                    .filter(partition -> plan.get(partition).contains(node))
+                    .mapToLong(partition -> sizes[partition])
+                    .summaryStatistics();
+            long free = Math.max(0, volumes.getOrDefault(node, 0L) - held.getSum());
+            return new Capacity(free, held.getSum(), free > 0 ? Integer.MAX_VALUE : (int) held.getCount() * 9 / 10);
+        };
     }
 
     @Test
