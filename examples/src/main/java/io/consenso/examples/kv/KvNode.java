@@ -17,6 +17,7 @@ import io.consenso.examples.Parts;
 import io.consenso.examples.kv.internal.server.Backend;
 import io.consenso.examples.kv.internal.server.ClientMemory;
 import io.consenso.examples.kv.internal.server.RespServer;
+import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -52,6 +54,7 @@ final class KvNode implements Closeable {
             " has the data of partitions; start with the same --partitions as before, or choose another --data";
 
     private final Parts parts = new Parts();
+    private @Nullable Partitions partitions;
 
     private KvNode() {}
 
@@ -155,7 +158,8 @@ final class KvNode implements Closeable {
                 .build();
         Node node = parts.add(open(settings, limits));
         if (settings.partitions().isPresent()) {
-            PartitionedStore.start(node, settings, settings.partitions().get(), clients, parts);
+            partitions =
+                    PartitionedStore.start(node, settings, settings.partitions().get(), clients, parts);
         } else {
             startGroup(node, settings, clients);
         }
@@ -251,6 +255,19 @@ final class KvNode implements Closeable {
         System.err.println("kv: halted: " + ForeignText.line(String.valueOf(cause.getMessage()), HALT_LENGTH_MAX));
         // Exit on another thread: closing waits for the thread that calls the listener.
         new Thread(() -> System.exit(1), "halted").start();
+    }
+
+    /** Closes the node in a shutdown hook. The exit code is 1 if it is unwanted, but its data is still needed. */
+    void shutDown() {
+        try (parts) {
+            if (partitions != null) {
+                partitions.drain();
+            }
+        } catch (TimeoutException | InterruptedException e) {
+            System.err.println("kv: the drain has not finished: " + e.getMessage());
+            // In a shutdown hook, only this changes the exit code.
+            Runtime.getRuntime().halt(1);
+        }
     }
 
     @Override

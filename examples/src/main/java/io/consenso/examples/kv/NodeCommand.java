@@ -175,7 +175,7 @@ final class NodeCommand implements Callable<Integer> {
         KvNode.Settings settings = settings();
         ExampleCommand.checkUnits(command, data, "--drain-timeout", "--move-from-silent-node-after");
         KvNode node = KvNode.start(settings);
-        Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(node::shutDown, "stop"));
         LocalProcess.exitWithParent();
         System.out.println("node " + id + " serves clients on " + HostPort.show(resp) + ", data in " + data);
         new CountDownLatch(1).await();

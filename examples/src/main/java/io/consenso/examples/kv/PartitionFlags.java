@@ -53,7 +53,7 @@ final class PartitionFlags {
             names = "--drain-timeout",
             paramLabel = "TIME",
             description =
-                    "How long a node that is no longer wanted waits at its stop for its copies to move; 10m by default.")
+                    "How long an unwanted node that stops waits for its copies while no move makes progress; 10m by default.")
     private Duration drainTimeout;
 
     @Option(

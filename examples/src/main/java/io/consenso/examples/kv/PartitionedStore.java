@@ -61,7 +61,7 @@ final class PartitionedStore {
     }
 
     /** Starts the partitions and the servers, and adds them to the parts. */
-    static void start(
+    static Partitions start(
             Node node, KvNode.Settings settings, PartitionFlags.Settings flags, ClientMemory clients, Parts parts)
             throws IOException {
         long heapBytes = Runtime.getRuntime().maxMemory();
@@ -84,7 +84,7 @@ final class PartitionedStore {
                 .start(node, bus.watch(members.wanted())));
         new PartitionedStore(settings, copies, bus, partitions).serve(node, clients, parts);
         // They close first, so that the node serves while its copies move away.
-        parts.add(partitions);
+        return parts.add(partitions);
     }
 
     private void serve(Node node, ClientMemory clients, Parts parts) throws IOException {

@@ -40,7 +40,7 @@ import org.springframework.util.unit.DataSize;
  * @param copies How many members hold each partition.
  * @param zone Zone of this member. The copies of a partition spread over the zones. Give one to all members or to none.
  * @param moveFromSilentNodeAfter How long a member must be silent before its copies of partitions move to others. By default, silence moves nothing.
- * @param drainTimeout How long a member that is not wanted any more waits for its copies of partitions to move when it stops.
+ * @param drainTimeout How long an unwanted member that stops waits for its copies of partitions while no move makes progress.
  */
 @ConfigurationProperties("consenso")
 record ConsensoProperties(

@@ -9,6 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.autopilot.WantedMembers;
 import io.consenso.engine.EngineFactory;
 import io.consenso.kubernetes.StatefulSetMembers;
 import io.consenso.partitions.Partitions;
@@ -20,7 +21,6 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Surroundings;
 import io.consenso.spring.boot.internal.shutdown.Shutdown;
-import io.consenso.spring.boot.internal.shutdown.WatchedMembers;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.UnusableStorageException;
@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +52,7 @@ final class MemberGroups extends Groups {
     private final ReplicaOptions options;
     private final AutopilotOptions steering;
     private final PartitionSets sets;
-    private final WatchedMembers holders;
+    private final WantedMembers holders;
     private final Path data;
     private final Node node;
     private final List<Autopilot> autopilots = new CopyOnWriteArrayList<>();
@@ -79,7 +78,7 @@ final class MemberGroups extends Groups {
                 .build();
         steering = StartFailure.checking("consenso.autopilot", properties.autopilot()::options);
         sets = new PartitionSets(settings, engine);
-        holders = new WatchedMembers(peers.all(), peers.self());
+        holders = peers.all();
         requireRoomForPartitions();
         data = StartFailure.checking(
                 "consenso.data",
@@ -338,13 +337,12 @@ final class MemberGroups extends Groups {
             return;
         }
         Duration leaving = autopilots.isEmpty() ? Duration.ZERO : steering.leaveTimeout();
-        List<AutoCloseable> parts = new ArrayList<>(autopilots);
-        parts.addAll(sets.all());
-        Shutdown.close(
-                parts,
+        Shutdown.drainAndClose(
+                sets.all(),
+                List.copyOf(autopilots),
                 this::closeNode,
                 leftOf(leaving.plus(settings.properties().shutdownTimeout())),
-                () -> holders.isUnwanted() ? settings.properties().drainTimeout() : Duration.ZERO);
+                settings.properties().drainTimeout());
     }
 
     private void closeNode() throws IOException {

@@ -3,13 +3,17 @@
 package io.consenso.spring.boot.internal.shutdown;
 
 import io.consenso.ForeignText;
+import io.consenso.partitions.Partitions;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /** Closes several parts at the same time, within a bound. */
@@ -20,20 +24,47 @@ public final class Shutdown {
 
     /** Closes the parts, and then what they share. After the timeout, that continues in the background. */
     public static void close(List<? extends AutoCloseable> parts, AutoCloseable shared, Duration timeout) {
-        close(parts, shared, timeout, () -> Duration.ZERO);
+        drainAndClose(List.of(), parts, shared, timeout, Duration.ZERO);
     }
 
-    /** Does the same, but asks for more time once, when the timeout is over. */
-    public static void close(
-            List<? extends AutoCloseable> parts, AutoCloseable shared, Duration timeout, Supplier<Duration> extension) {
-        CompletableFuture<?> closed = CompletableFuture.allOf(
-                        parts.stream().map(Shutdown::closeApart).toArray(CompletableFuture<?>[]::new))
+    /**
+     * Does the same, and closes these partitions too. The timeout begins after their drains, which have their own bound.
+     *
+     * @param extension is added to the timeout of a member that was drained
+     */
+    public static void drainAndClose(
+            Collection<Partitions> sets,
+            List<? extends AutoCloseable> parts,
+            AutoCloseable shared,
+            Duration timeout,
+            Duration extension) {
+        AtomicBoolean isDrained = new AtomicBoolean();
+        List<CompletableFuture<?>> drains = new ArrayList<>();
+        List<CompletableFuture<?>> closings = new ArrayList<>();
+        parts.forEach(part -> closings.add(closeApart(part)));
+        for (Partitions set : sets) {
+            CompletableFuture<Void> drained = closeApart(() -> isDrained.compareAndSet(false, drain(set)));
+            drains.add(drained);
+            closings.add(drained.thenCompose(done -> closeApart(set)));
+        }
+        CompletableFuture<?> closed = CompletableFuture.allOf(closings.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> closeApart(shared));
-        Host.system().awaitUninterruptibly(closed, TimeUnit.NANOSECONDS.convert(timeout));
-        Host.system().awaitUninterruptibly(closed, TimeUnit.NANOSECONDS.convert(extension.get()));
+        drains.forEach(drained -> Host.system().awaitUninterruptibly(drained, Long.MAX_VALUE));
+        Host.system()
+                .awaitUninterruptibly(
+                        closed, TimeUnit.NANOSECONDS.convert(isDrained.get() ? timeout.plus(extension) : timeout));
         if (!closed.isDone()) {
             LOG.warn(
                     "Consenso has not closed within consenso.shutdown-timeout. A state machine or a callback may hang");
+        }
+    }
+
+    private static boolean drain(Partitions set) throws InterruptedException {
+        try {
+            return set.drain();
+        } catch (TimeoutException e) {
+            LOG.error("The drain has not finished. {}", e.getMessage());
+            return false;
         }
     }
 
