@@ -152,6 +152,8 @@ public final class Trial<S extends ReplicatedState> {
      * rises. They may give a rejection another code and text, and answer a query differently.
      * The checks of {@link #always}, {@link #atEnd} and {@link #digest} run only on the new build.
      *
+     * <p>{@linkplain #withPartitions With partitions}, the new requests begin when all partitions have the new version.
+     *
      * <p>The trial does not know what a conversion of the state should give. Check that with {@code atEnd} or
      * {@code ReleaseSamples}, and check the codes of rejections in a unit test. The check of the history repeats each
      * migration, so use {@code withoutModel()} if {@code planPart} is not deterministic.
@@ -275,7 +277,12 @@ public final class Trial<S extends ReplicatedState> {
      * directory is restored from old backups. The seed decides when, also if a schedule is given. If a partition loses its
      * majority, it must wait. The engine must allow any number of voters.
      *
-     * <p>A run throws {@link IllegalStateException} together with an upgrade, a witness, {@link #groups}, {@link #storage}, {@link
+     * <p>With {@link FaultKind#SLOW_RESTORE}, copies load slowly or fail to load, and the others must serve. With {@link
+     * FaultKind#LOW_SPACE}, all disks fill up, and added nodes must relieve them. With {@link FaultKind#OLDER_BUILD}, a new
+     * version is rolled out, which must not rise before all wanted nodes support it. A state machine that overrides
+     * {@code versionRaised} or has migrations stays at version 1; test its versions with {@link #ofUpgrade}.
+     *
+     * <p>A run throws {@link IllegalStateException} together with a witness, {@link #groups}, {@link #storage}, {@link
      * #observe} or {@link #comparingWholeStates}.
      *
      * @throws IllegalArgumentException if a number is below 1
@@ -485,15 +492,13 @@ public final class Trial<S extends ReplicatedState> {
     }
 
     private PartitionPlan<S> divided(List<Integer> counts) {
-        if (upgrade.isPresent()
-                || hasWitness
+        if (hasWitness
                 || !groups.equals(List.of(1))
                 || storage.isPresent()
                 || !observers.isEmpty()
                 || comparesWholeStates) {
-            throw new IllegalStateException(
-                    "a trial with partitions cannot have an upgrade, a witness, several groups, another"
-                            + " storage, observers or a comparison of whole states");
+            throw new IllegalStateException("a trial with partitions cannot have a witness, several groups, another"
+                    + " storage, observers or a comparison of whole states");
         }
         return new PartitionPlan<>(counts, replicas.orElse(List.of(1, 2, 3, 3, 3, 3, 3, 5)), machinesOfPartitions);
     }

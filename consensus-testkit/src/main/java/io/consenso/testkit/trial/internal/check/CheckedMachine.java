@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports everything that the user's state machine applies to the {@link AgreementCheck} and the {@link EffectsCheck}. */
 public final class CheckedMachine<S extends ReplicatedState> {
+    /** A query that only takes memory. The user's state machine does not see it. */
+    public static final Bytes BALLAST = Bytes.ofUtf8("a trial's ballast ".repeat(256));
+
     /** The file that the trial adds to a snapshot that is a directory. */
     private static final String HEADER = "trial-header";
 
@@ -57,6 +60,12 @@ public final class CheckedMachine<S extends ReplicatedState> {
     private int version = 1;
     private @Nullable LongConsumer corruptsReply;
     private boolean corruptsState;
+    private LoadFault loadFault = () -> {};
+
+    /** Runs before a snapshot is restored or the files of a state are opened. It may block. */
+    public interface LoadFault {
+        void inject() throws IOException;
+    }
 
     /**
      * What all state machines of a group share.
@@ -94,6 +103,10 @@ public final class CheckedMachine<S extends ReplicatedState> {
     /** Makes the bytes wrong by which the replica digests its whole state. */
     public void corruptState() {
         corruptsState = true;
+    }
+
+    public void beforeLoad(LoadFault fault) {
+        loadFault = fault;
     }
 
     public S machine() {
@@ -244,7 +257,7 @@ public final class CheckedMachine<S extends ReplicatedState> {
         }
 
         public Bytes query(Bytes query) {
-            return machine.query(query);
+            return query.equals(BALLAST) ? Bytes.EMPTY : machine.query(query);
         }
 
         public Snapshot snapshot() {
@@ -268,6 +281,7 @@ public final class CheckedMachine<S extends ReplicatedState> {
         }
 
         public void restore(InputStream in) throws IOException {
+            loadFault.inject();
             restoreHeader(in);
             machine.restore(in);
         }
@@ -293,6 +307,7 @@ public final class CheckedMachine<S extends ReplicatedState> {
 
         @Override
         public void open(Path live) throws IOException {
+            loadFault.inject();
             applied = 0;
             effects.restore(0);
             Path header = live.resolve(HEADER);
@@ -354,7 +369,7 @@ public final class CheckedMachine<S extends ReplicatedState> {
         @Override
         public Bytes query(Bytes query) {
             checks.application().scans(peer);
-            return view.query(query);
+            return query.equals(BALLAST) ? Bytes.EMPTY : view.query(query);
         }
 
         @Override

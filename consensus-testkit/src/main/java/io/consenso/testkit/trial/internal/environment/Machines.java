@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Creates the state machines of one run, and knows their features.
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * @param hasViews whether they are a {@link ViewableState}
  * @param isCloseable whether they are {@link AutoCloseable}
  * @param hasMigrations whether they declare a {@linkplain MigratingState migration}
+ * @param noticesVersions whether they override {@link ReplicatedState#versionRaised} or are a {@link MigratingState}
  */
 public record Machines<S extends ReplicatedState>(
         Function<Supplier<Path>, S> factory,
@@ -36,7 +38,8 @@ public record Machines<S extends ReplicatedState>(
         boolean hasEffects,
         boolean hasViews,
         boolean isCloseable,
-        boolean hasMigrations) {
+        boolean hasMigrations,
+        boolean noticesVersions) {
 
     /** Creates one state machine to learn the features. */
     public static <S extends ReplicatedState> Machines<S> of(Function<Supplier<Path>, S> factory) {
@@ -56,10 +59,18 @@ public record Machines<S extends ReplicatedState>(
                     sample.feature(AutoCloseable.class).isPresent(),
                     sample.feature(MigratingState.class)
                             .filter(state -> !state.migrationVersions().isEmpty())
-                            .isPresent());
+                            .isPresent(),
+                    overridesVersionRaised(sample)
+                            || sample.feature(MigratingState.class).isPresent());
             Standalone.close(sample);
             return machines;
         }
+    }
+
+    private static boolean overridesVersionRaised(ReplicatedState state) {
+        return Stream.of(state.getClass().getMethods())
+                .anyMatch(method -> method.getName().equals("versionRaised")
+                        && method.getDeclaringClass() != ReplicatedState.class);
     }
 
     public boolean hasFiles() {

@@ -15,8 +15,10 @@ import io.consenso.testkit.trial.internal.check.HistoryCheck;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.StateDisks;
 import io.consenso.testkit.trial.internal.environment.Verdict;
+import io.consenso.testkit.trial.internal.run.GroupMachines;
 import io.consenso.testkit.trial.internal.run.MachinePlan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,8 +38,10 @@ final class CheckedPartition<S extends ReplicatedState> {
     private final AgreementCheck agreement;
     private final EffectsCheck effects;
     private final StateDisks disks;
-    private final CheckedMachine.Checks<S> checks;
-    private final Map<PeerId, CheckedMachine<S>> machines = new TreeMap<>();
+    private final Application application;
+    private final Optional<Rollout> rollout;
+    private final GroupMachines<S> builds;
+    private final Map<PeerId, CheckedMachine<?>> machines = new TreeMap<>();
 
     /** The commands that one process has submitted together, in that order. */
     private final List<List<Long>> sequences = new ArrayList<>();
@@ -46,24 +50,22 @@ final class CheckedPartition<S extends ReplicatedState> {
             String group,
             MachinePlan<S> plan,
             Machines<S> kind,
+            Optional<Rollout> rollout,
             Simulation simulation,
             Application application,
             Verdict verdict) {
         this.group = group;
         this.plan = plan;
         this.kind = kind;
+        this.rollout = rollout;
+        this.application = application;
         Consumer<AssertionError> finding = error -> verdict.found(named(error));
         history = new History(simulation::now);
-        agreement = new AgreementCheck(finding, true);
-        effects = new EffectsCheck(history, finding, true);
+        agreement = new AgreementCheck(finding, rollout.isEmpty());
+        effects = new EffectsCheck(history, finding, rollout.isEmpty());
         disks = new StateDisks(
                 simulation, application, verdict, false, kind, simulation.random("state disks/" + group));
-        checks = new CheckedMachine.Checks<>(
-                agreement,
-                effects,
-                plan::checkAndDigest,
-                new Environment.StateSize(0, Duration.ZERO, Duration.ZERO, 0),
-                application);
+        builds = new GroupMachines<>(plan, kind, rollout, verdict);
     }
 
     private AssertionError named(AssertionError error) {
@@ -78,10 +80,31 @@ final class CheckedPartition<S extends ReplicatedState> {
         return agreement.size();
     }
 
-    ReplicatedState newMachine(SimulatedNode node) {
-        StateDisks.Disk disk = disks.start(node, group, kind);
-        S state = kind.factory().apply(disk::ownDirectory);
-        CheckedMachine<S> machine = new CheckedMachine<>(node.peer(), state, checks, disk, version -> {});
+    /** Returns the highest version of the application that a state machine has reached. */
+    int version() {
+        return agreement.version();
+    }
+
+    Machines<S> kind() {
+        return kind;
+    }
+
+    GroupMachines<S> builds() {
+        return builds;
+    }
+
+    ReplicatedState newMachine(SimulatedNode node, boolean isOld, CheckedMachine.LoadFault fault) {
+        GroupMachines.Started started =
+                builds.start(node.peer(), isOld && rollout.isPresent(), ofBuild -> disks.start(node, group, ofBuild));
+        CheckedMachine.Checks<ReplicatedState> checks = new CheckedMachine.Checks<>(
+                agreement,
+                effects,
+                state -> started.digest().getAsLong(),
+                new Environment.StateSize(0, Duration.ZERO, Duration.ZERO, 0),
+                application);
+        CheckedMachine<?> machine =
+                new CheckedMachine<>(node.peer(), started.state(), checks, started.disk(), version -> {});
+        machine.beforeLoad(fault);
         machines.put(node.peer(), machine);
         return TimedMachine.of(node, true, machine.asReplicated());
     }
@@ -94,16 +117,12 @@ final class CheckedPartition<S extends ReplicatedState> {
         return Objects.requireNonNull(machines.get(holder)).applied() == agreement.size();
     }
 
-    void checkAtEnd(PeerId holder) {
-        plan.checkAtEnd(Objects.requireNonNull(machines.get(holder)).machine());
-    }
-
     void requireRightHistory() {
         try {
             HistoryCheck check = new HistoryCheck(history, agreement);
             check.requireExactlyOnce();
             sequences.forEach(check::requireInOrder);
-            plan.requireLinearizable(check, kind, Optional.empty(), effects);
+            plan.requireLinearizable(check, kind, rollout, effects);
         } catch (AssertionError e) {
             throw named(e);
         }

@@ -20,6 +20,7 @@ final class Lists {
     private final RandomGenerator random;
     private final Map<PeerId, Set<PeerId>> read = new TreeMap<>();
     private final Set<PeerId> failing = new TreeSet<>();
+    private final Map<PeerId, Set<PeerId>> returned = new TreeMap<>();
     private Set<PeerId> newest;
 
     /** A source gets the newest list in one of this many intervals. */
@@ -64,6 +65,11 @@ final class Lists {
         return Stream.concat(Stream.of(newest), read.values().stream());
     }
 
+    /** Returns the list that the node has last got from its source. */
+    Set<PeerId> lastReadBy(PeerId node) {
+        return returned.getOrDefault(node, newest);
+    }
+
     boolean isWantedBySource(PeerId node) {
         return failing.contains(node) || read.getOrDefault(node, newest).contains(node);
     }
@@ -73,6 +79,7 @@ final class Lists {
             if (failing.contains(node)) {
                 throw new IOException("the source fails (injected by the trial)");
             }
+            returned.put(node, read.getOrDefault(node, newest));
             return SimulatedPartitions.addresses(read.getOrDefault(node, newest));
         };
     }

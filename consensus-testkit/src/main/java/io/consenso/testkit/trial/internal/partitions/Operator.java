@@ -188,12 +188,15 @@ final class Operator {
                 .flatMap(Optional::stream)
                 .filter(next -> isSafe(next) && shape.survivesZone(next))
                 .findFirst();
-        list.ifPresent(next -> {
-            want(next);
-            lists.agree();
-            next.stream().filter(node -> !started.contains(node)).forEachOrdered(this::start);
-        });
+        list.ifPresent(this::wantEverywhere);
         return list.isPresent();
+    }
+
+    /** Gives all nodes this list at once, and starts the added ones. */
+    void wantEverywhere(Set<PeerId> list) {
+        want(list);
+        lists.agree();
+        list.stream().filter(node -> !started.contains(node)).forEachOrdered(this::start);
     }
 
     private boolean isSafe(Set<PeerId> list) {

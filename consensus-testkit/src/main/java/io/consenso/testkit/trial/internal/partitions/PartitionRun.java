@@ -9,6 +9,7 @@ import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.engine.EngineLimits;
@@ -24,10 +25,13 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trace.Trace;
 import io.consenso.testkit.trial.TrialReport;
+import io.consenso.testkit.trial.Workload;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import io.consenso.testkit.trial.internal.run.FailedRun;
+import io.consenso.testkit.trial.internal.run.Run;
 import io.consenso.testkit.trial.internal.run.TrialPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,6 +80,11 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
     private final Lists lists;
     private final Operator operator;
     private final Callers callers;
+    private final RunContext context;
+    private final NodeFaults nodeFaults;
+    private final Versions versions;
+    private final LoadFaults loads;
+    private final Optional<MemoryLimits> memory;
     private final long startedNanos = System.nanoTime();
     private Optional<Faults> faults = Optional.empty();
 
@@ -92,18 +101,43 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         schedule = given.orElseGet(() -> drawSchedule(options));
         cluster = new SimulatedPartitions(simulation, NAME, new Program());
         Machines<S> same = plan.machine().draw(simulation.random("machines"));
+        Optional<Rollout> rollout =
+                plan.upgrade().map(builds -> new Rollout(simulation, builds.old(), builds.next(), same));
         for (int number = 0; number < shape.count(); number++) {
             int partition = number;
             Machines<S> kind = divided.machines()
                     .map(factory -> Machines.<S>of(directory -> factory.apply(partition)))
                     .orElse(same);
             partitions.add(new CheckedPartition<>(
-                    cluster.group(partition, shape.count()), plan.machine(), kind, simulation, application, verdict));
+                    cluster.group(partition, shape.count()),
+                    plan.machine(),
+                    kind,
+                    rollout,
+                    simulation,
+                    application,
+                    verdict));
         }
         rules = new SafetyRules(shape, cluster, verdict);
         lists = new Lists(shape, simulation.random("lists"));
         operator = new Operator(simulation, shape, cluster, rules, lists, options.kinds());
-        callers = new Callers(simulation, shape, cluster, partitions, plan.workload(), lists::newest);
+        Workload workload = rollout.map(upgrade -> upgrade.workload(plan.workload(), this::lowestVersion))
+                .orElse(plan.workload());
+        callers = new Callers(simulation, shape, cluster, partitions, workload, lists::newest);
+        Recovery recovery =
+                new Recovery(simulation, shape, cluster, rules, lists, operator, callers, this::passInterval);
+        context = new RunContext(simulation, shape, cluster, rules, lists, operator, recovery);
+        nodeFaults = NodeFaults.draw(
+                simulation.random("whole node faults"),
+                options.kinds(),
+                plan.engine().drawsLimits());
+        versions = new Versions(context, partitions, rollout, nodeFaults.rollsOut());
+        loads = new LoadFaults(
+                context, partitions.stream().noneMatch(each -> each.kind().hasOwnFiles()));
+        memory = nodeFaults.limitsMemory() ? Optional.of(new MemoryLimits(context)) : Optional.empty();
+    }
+
+    private int lowestVersion() {
+        return partitions.stream().mapToInt(CheckedPartition::version).min().orElseThrow();
     }
 
     private FaultSchedule drawSchedule(FaultOptions options) {
@@ -131,13 +165,14 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
     private TrialReport live() {
         List<SimulatedNode> nodes = shape.nodes().stream().map(simulation::node).toList();
         simulation.network().options(random.nextInt(4) == 0 ? LinkOptions.hostile() : LinkOptions.reliable());
-        Recovery recovery =
-                new Recovery(simulation, shape, cluster, rules, lists, operator, callers, this::passInterval);
+        Recovery recovery = context.recovery();
         operator.begin();
         // Otherwise many runs would spend all their faults on the founding.
         if (random.nextInt(3) > 0) {
             recovery.require(recovery.within(600, rules::isFoundedEverywhere), "the partitions are not founded");
         }
+        versions.start(nodes, plan.faultyFor());
+        loads.disturb(nodeFaults.disturbsLoads());
         callers.start(Shape.oneOf(random, plan.clients()));
         Faults injected = schedule.applyTo(simulation, nodes, this::leader);
         faults = Optional.of(injected);
@@ -147,10 +182,25 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         }
         injected.stopAndMend();
         application.calm();
+        versions.calm();
+        loads.disturb(false);
         simulation.network().options(LinkOptions.reliable());
         passInterval();
         operator.mend();
-        boolean isAtRest = recovery.run();
+        boolean isAtRest = recovers(recovery);
+        partitions.forEach(CheckedPartition::requireRightHistory);
+        return report(injected, isAtRest);
+    }
+
+    /** Runs the checks that follow the faults. Returns whether the partitions have come to rest. */
+    private boolean recovers(Recovery recovery) {
+        boolean isAtRest = recovery.run(versions::finish);
+        if (isAtRest && nodeFaults.breaksCopy()) {
+            loads.check();
+        }
+        if (isAtRest && nodeFaults.fillsDisks()) {
+            new FullDisks(context).check();
+        }
         callers.stop();
         // A remote client may first wait for the number of partitions.
         int deadline = (int) shape.options().requestTimeout().multipliedBy(3).dividedBy(shape.interval());
@@ -161,10 +211,10 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
                                 .allMatch(each -> each.history().open().isEmpty())),
                 "a request is never answered");
         if (isAtRest) {
+            memory.ifPresent(MemoryLimits::check);
             IntStream.range(0, shape.count()).forEach(partition -> converges(recovery, partition));
         }
-        partitions.forEach(CheckedPartition::requireRightHistory);
-        return report(injected);
+        return isAtRest;
     }
 
     /** Returns the leader of the directory or of a partition. */
@@ -179,6 +229,7 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         verdict.pass(shape.interval());
         rules.check();
         operator.watch();
+        versions.watch();
         verdict.finding().ifPresent(error -> {
             throw error;
         });
@@ -190,11 +241,17 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         recovery.require(
                 recovery.within(100, () -> holders.stream().allMatch(partition::hasAppliedAll)),
                 "the holders of partition " + number + " do not apply all commands");
-        holders.forEach(partition::checkAtEnd);
+        holders.forEach(partition.builds()::checkAtEnd);
     }
 
-    private TrialReport report(Faults injected) {
+    private TrialReport report(Faults injected, boolean isAtRest) {
         Map<String, Long> effects = new TreeMap<>(operator.effects());
+        effects.putAll(versions.effects());
+        if (plan.upgrade().isPresent() && isAtRest) {
+            effects.put(
+                    Run.OLD_BUILD_ACCEPTS,
+                    partitions.stream().anyMatch(each -> each.builds().hasOldAccepted()) ? 1L : 0L);
+        }
         effects.put("moved copies", rules.moves());
         effects.put("deleted copies", (long) cluster.deletions().size());
         return new TrialReport(
@@ -231,15 +288,31 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         public Partitions start(SimulatedNode process, Node node) throws IOException {
             int incarnation = process.incarnations();
             return shape.configure(Partitions.builder(NAME), process.peer())
+                    .options(versions.starts(process.peer()))
                     .engine(engine)
                     .stateMachine(partition -> {
                         if (!process.isUp() || process.incarnations() != incarnation) {
                             throw new IOException("the process has died");
                         }
-                        return partitions.get(partition).newMachine(process);
+                        return newMachine(process, node, partition);
                     })
                     .listener(partition -> new Listener(process.peer(), partition))
                     .start(node, lists.source(process.peer()));
+        }
+
+        private ReplicatedState newMachine(SimulatedNode process, Node node, int partition) {
+            String group = cluster.group(partition, shape.count());
+            return partitions.get(partition).newMachine(process, versions.runsOld(process.peer()), () -> {
+                // A running replica that installs a snapshot has the faults of the schedule.
+                if (!node.groups().containsKey(group)) {
+                    loads.loads(process, group);
+                }
+            });
+        }
+
+        @Override
+        public NodeOptions nodeOptions() {
+            return memory.map(MemoryLimits::options).orElseGet(NodeOptions::defaults);
         }
 
         @Override
@@ -273,8 +346,11 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
                             .isPresent();
             if (cause instanceof AssertionError violation) {
                 verdict.found(violation);
-            } else if (!isOfDisk) {
-                verdict.found(new AssertionError("partition " + partition + " halts on " + node + ": " + cause, cause));
+            } else if (!isOfDisk && !versions.explainsHalt(node, cause)) {
+                verdict.found(new AssertionError(
+                        "partition " + partition + " halts on " + node + ": " + cause
+                                + partitions.get(partition).builds().lastFailure(node),
+                        cause));
             }
         }
     }

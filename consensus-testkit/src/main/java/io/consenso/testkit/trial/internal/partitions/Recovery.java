@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 
 /** What the partitions must do after the faults. */
 final class Recovery {
-    private static final int INTERVALS_TO_REST = 600;
-    private static final int INTERVALS_TO_SERVE = 300;
+    static final int INTERVALS_TO_REST = 600;
+    static final int INTERVALS_TO_SERVE = 300;
 
     /** More than the directory and the autopilots wait for anything. */
     private static final int INTERVALS_OF_PATIENCE = 50;
@@ -58,14 +58,19 @@ final class Recovery {
         random = simulation.random("recovery");
     }
 
-    /** Returns whether all partitions have come to rest. Otherwise some have lost their majority, and wait. */
-    boolean run() {
+    /**
+     * Returns whether all partitions have come to rest. Otherwise some have lost their majority, and wait.
+     *
+     * @param atFirstRest runs before the further faults, and must leave the partitions at rest
+     */
+    boolean run(Runnable atFirstRest) {
         if (rules.isFoundedEverywhere() && random.nextInt(3) == 0) {
             servesWithoutDirectory();
         }
         if (!comesToRest()) {
             return false;
         }
+        atFirstRest.run();
         if (random.nextInt(3) == 0) {
             outlastsSilence();
         }
@@ -113,9 +118,26 @@ final class Recovery {
         }
     }
 
+    void rests(String when) {
+        require(within(INTERVALS_TO_REST, this::isAtRest), "the partitions do not come to rest " + when);
+    }
+
+    /** Requires that all partitions except these answer a new remote client. */
+    void servesExcept(String when, Set<Integer> excused) {
+        Callers.Caller caller = callers.remote();
+        serves(when, caller, excused);
+        caller.process().kill();
+    }
+
     private void serves(String when, Callers.Caller caller) {
+        serves(when, caller, Set.of());
+    }
+
+    private void serves(String when, Callers.Caller caller, Set<Integer> excused) {
         Map<Integer, CompletableFuture<Boolean>> open = new TreeMap<>();
-        IntStream.range(0, shape.count()).forEach(partition -> open.put(partition, callers.probe(caller, partition)));
+        IntStream.range(0, shape.count())
+                .filter(partition -> !excused.contains(partition))
+                .forEach(partition -> open.put(partition, callers.probe(caller, partition)));
         boolean isServed = within(INTERVALS_TO_SERVE, () -> {
             open.values().removeIf(answer -> answer.getNow(false));
             open.keySet().removeAll(rules.lost());
@@ -163,7 +185,7 @@ final class Recovery {
         }
     }
 
-    private boolean advises(String part) {
+    boolean advises(String part) {
         return cluster.running().stream()
                 .flatMap(node -> cluster.on(node).flatMap(Partitions::advice).stream())
                 .anyMatch(advice -> advice.contains(part));
@@ -258,9 +280,7 @@ final class Recovery {
         lost.stream()
                 .filter(any -> crashes)
                 .forEach(node -> simulation.node(node).restart());
-        require(
-                within(INTERVALS_TO_REST, this::isAtRest),
-                "the partitions do not come to rest after the loss of a zone");
+        rests("after the loss of a zone");
     }
 
     /** Returns a node that a change at this stage adds to one of the groups. */
@@ -304,6 +324,6 @@ final class Recovery {
                     "the copies do not leave " + silent + " after the time for its silence");
         }
         simulation.network().heal();
-        require(within(INTERVALS_TO_REST, this::isAtRest), "the partitions do not come to rest after a silence");
+        rests("after a silence");
     }
 }

@@ -91,7 +91,6 @@ record Shape(
         }
         return builder.partitions(count)
                 .copies(copies)
-                .options(options)
                 .autopilot(AutopilotOptions.defaults().withInterval(interval));
     }
 

@@ -13,6 +13,7 @@ import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
@@ -51,9 +52,16 @@ public final class SimulatedPartitions {
     private final List<String> deletions = new ArrayList<>();
     private final List<SimulatedNode> tools = new ArrayList<>();
 
+    /** The nodes that are still starting their partitions. Some of their copies may run already. */
+    private final SortedMap<PeerId, Node> starting = new TreeMap<>();
+
     /** What each process runs. */
     public interface Program {
         Partitions start(SimulatedNode process, Node node) throws IOException;
+
+        default NodeOptions nodeOptions() {
+            return NodeOptions.defaults();
+        }
 
         default Storage storage(SimulatedNode process) {
             return process.storage();
@@ -137,19 +145,39 @@ public final class SimulatedPartitions {
         // The code of a process that has died runs on until it blocks.
         BooleanSupplier isAlive = () -> process.isUp() && process.incarnations() == incarnation;
         refusedStarts.remove(peer);
+        process.onDeath(death -> endStart(peer));
         process.onDeath(death -> Stream.ofNullable(running.remove(peer)).forEach(dead -> see(dead.node())));
         try {
             Storage storage = checked(peer, program.storage(process), isAlive);
-            Node node = Node.start(knowing(program.transport(process)), self -> storage, process.host());
+            Node node = Node.start(
+                    knowing(program.transport(process)), self -> storage, program.nodeOptions(), process.host());
+            if (isAlive.getAsBoolean()) {
+                starting.put(peer, node);
+            }
             Partitions partitions = program.start(process, node);
             if (isAlive.getAsBoolean()) {
+                starting.remove(peer);
                 running.put(peer, new Running(node, partitions));
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             if (isAlive.getAsBoolean()) {
+                endStart(peer);
                 refusedStarts.put(peer, e);
             }
         }
+    }
+
+    private void endStart(PeerId peer) {
+        Stream.ofNullable(starting.remove(peer)).forEach(this::see);
+    }
+
+    /** Returns the nodes that run or start the partitions. */
+    Stream<Node> nodes() {
+        return Stream.concat(running.values().stream().map(Running::node), starting.values().stream());
+    }
+
+    Optional<Node> node(PeerId peer) {
+        return nodes().filter(node -> node.self().equals(peer)).findFirst();
     }
 
     GroupLedger ledger(String group) {
@@ -158,7 +186,7 @@ public final class SimulatedPartitions {
 
     /** Brings all ledgers up to date. */
     void see() {
-        running.values().forEach(process -> see(process.node()));
+        nodes().forEach(this::see);
     }
 
     private void see(Node node) {
@@ -179,7 +207,8 @@ public final class SimulatedPartitions {
 
     private void deletes(PeerId peer, String group, boolean hasData) {
         GroupLedger ledger = ledger(group);
-        replicasOf(group).forEach(replica -> ledger.see(replica.node().self(), replica));
+        nodes().flatMap(node -> Stream.ofNullable(node.groups().get(group)))
+                .forEach(replica -> ledger.see(replica.node().self(), replica));
         if (hasData && ledger.voters().contains(peer)) {
             throw new AssertionError("rule 3: " + peer + " deletes " + group + ", which has committed " + ledger);
         }

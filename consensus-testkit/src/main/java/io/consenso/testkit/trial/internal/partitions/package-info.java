@@ -11,13 +11,17 @@
  *   <li>Disks are lost, mostly during the founding or a move. In one of eight runs, a group may lose its majority. A
  *       partition must then wait and say so, and the operator restores the directory.
  *   <li>The directory has no leader for a while. It is deleted, and restored from an old backup or an empty one.
+ *   <li>A new build is rolled out, and some nodes go back first ({@code Versions}).
+ *   <li>Copies load slowly, or fail to load ({@code LoadFaults}).
+ *   <li>The nodes have a small memory budget ({@code MemoryLimits}).
  * </ul>
  *
  * <p>The operator keeps one rule: each list has a node that knows of the founding, or that was in all lists before it.
  *
  * <p>{@code SafetyRules} checks rules 1, 2 and 4 all the time, and {@code SimulatedPartitions} rule 3 at each deletion.
  * After the faults, some runs check rule 5 without the directory, and some check rule 6 with a silent node. Runs with enough
- * zones then begin more moves, and lose a whole zone in the middle of one; all partitions must serve. In the end,
+ * zones then begin more moves, and lose a whole zone in the middle of one; all partitions must serve. Some runs
+ * then restart a node with a copy that does not load, fill all disks ({@code FullDisks}), or overload a node. In the end,
  * everything must be at rest and balanced.
  */
 @NullMarked

@@ -42,7 +42,7 @@ public record EnginePlan(
         return maker.<EngineFactory<?>>map(make -> make.apply(limits)).orElse(standard);
     }
 
-    boolean drawsLimits() {
+    public boolean drawsLimits() {
         return maker.isPresent();
     }
 

@@ -104,7 +104,7 @@ final class Group<S extends ReplicatedState> {
         application = nodes.application();
         finding = nodes.verdict()::found;
         rollout = nodes.rollout();
-        builds = new GroupMachines<>(plan.machine(), kind, nodes);
+        builds = new GroupMachines<>(plan.machine(), kind, rollout, nodes.verdict());
         agreement = new AgreementCheck(finding, rollout.isEmpty());
         effects = new EffectsCheck(history, finding, rollout.isEmpty());
         divergences = new Divergences(finding);
@@ -209,7 +209,7 @@ final class Group<S extends ReplicatedState> {
 
     /** Returns the version that a replica supports if it starts now. */
     private int version(PeerId peer) {
-        return builds.version(peer, cluster().setup(peer));
+        return builds.version(peer, cluster().setup(peer), simulation.now());
     }
 
     private <M> EngineObserver<M> observer() {
@@ -242,7 +242,9 @@ final class Group<S extends ReplicatedState> {
 
     private ReplicatedState newMachine(PeerId peer) {
         GroupMachines.Started started = builds.start(
-                peer, cluster.setup(peer), ofBuild -> disks.start(cluster.node(peer), cluster.name(), ofBuild));
+                peer,
+                builds.startsOld(peer, cluster.setup(peer)),
+                ofBuild -> disks.start(cluster.node(peer), cluster.name(), ofBuild));
         CheckedMachine.Checks<ReplicatedState> checks = new CheckedMachine.Checks<>(
                 agreement, effects, state -> started.digest().getAsLong(), environment.state(), application);
         CheckedMachine<?> machine = new CheckedMachine<>(peer, started.state(), checks, started.disk(), version -> {

@@ -13,6 +13,7 @@ import io.consenso.testkit.trial.internal.check.VersionCheck;
 import io.consenso.testkit.trial.internal.environment.Machines;
 import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.StateDisks;
+import io.consenso.testkit.trial.internal.environment.Verdict;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -21,10 +22,11 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Creates the state machines of a group, each of the build and with the version that its process has. */
-final class GroupMachines<S extends ReplicatedState> {
+public final class GroupMachines<S extends ReplicatedState> {
     private final MachinePlan<S> plan;
     private final Machines<S> kind;
-    private final Nodes nodes;
+    private final Optional<Rollout> upgrade;
+    private final Verdict verdict;
     private final Outcomes outcomes;
     private final Map<String, Long> digests = new HashMap<>();
     private final Map<PeerId, S> states = new HashMap<>();
@@ -36,33 +38,33 @@ final class GroupMachines<S extends ReplicatedState> {
      *
      * @param digest runs the checks of the state, and returns the value that all replicas compare
      */
-    record Started(ReplicatedState state, StateDisks.Disk disk, LongSupplier digest) {}
+    public record Started(ReplicatedState state, StateDisks.Disk disk, LongSupplier digest) {}
 
-    GroupMachines(MachinePlan<S> plan, Machines<S> kind, Nodes nodes) {
+    public GroupMachines(MachinePlan<S> plan, Machines<S> kind, Optional<Rollout> upgrade, Verdict verdict) {
         this.plan = plan;
         this.kind = kind;
-        this.nodes = nodes;
-        outcomes = new Outcomes(nodes.verdict()::found);
+        this.upgrade = upgrade;
+        this.verdict = verdict;
+        outcomes = new Outcomes(verdict::found);
     }
 
     /** Returns the version that a replica supports if it starts now. */
-    int version(PeerId peer, MemberSetup setup) {
+    int version(PeerId peer, MemberSetup setup, long nowNanos) {
         long behind = setup.kind() == MemberSetup.Kind.OLDER_BUILD ? setup.number() : 0;
-        return nodes.rollout()
-                .map(rollout -> startsOld(peer, setup) ? rollout.old().version() : rollout.declaredVersion())
-                .orElseGet(() -> VersionCheck.at(nodes.simulation().now(), behind));
+        return upgrade.map(rollout -> startsOld(peer, setup) ? rollout.old().version() : rollout.declaredVersion())
+                .orElseGet(() -> VersionCheck.at(nowNanos, behind));
     }
 
-    private boolean startsOld(PeerId peer, MemberSetup setup) {
-        return nodes.rollout()
-                .filter(rollout -> setup.kind() == MemberSetup.Kind.OLDER_BUILD || !rollout.startsNew(peer))
+    boolean startsOld(PeerId peer, MemberSetup setup) {
+        return upgrade.filter(rollout -> setup.kind() == MemberSetup.Kind.OLDER_BUILD
+                        || !rollout.steps().startsNew(peer))
                 .isPresent();
     }
 
     /** Creates the state machine of a process that starts now. The function starts its disk. */
-    Started start(PeerId peer, MemberSetup setup, Function<Machines<?>, StateDisks.Disk> disks) {
-        if (startsOld(peer, setup)) {
-            Rollout rollout = nodes.rollout().orElseThrow();
+    public Started start(PeerId peer, boolean isOld, Function<Machines<?>, StateDisks.Disk> disks) {
+        if (isOld) {
+            Rollout rollout = upgrade.orElseThrow();
             StateDisks.Disk disk = disks.apply(rollout.oldMachines());
             states.remove(peer);
             return new Started(recording(peer, "old", rollout.old().machines().get(), disk), disk, () -> 0);
@@ -71,7 +73,7 @@ final class GroupMachines<S extends ReplicatedState> {
         S state = kind.factory().apply(disk::ownDirectory);
         disk.onFailure(() -> plan.onDiskFailure().accept(state));
         states.put(peer, state);
-        if (nodes.rollout().isEmpty()) {
+        if (upgrade.isEmpty()) {
             return new Started(state, disk, () -> plan.checkAndDigest(state));
         }
         RecordingMachine recording = recording(peer, "new", (StateMachine) state, disk);
@@ -86,10 +88,9 @@ final class GroupMachines<S extends ReplicatedState> {
         Call call = machine.last().orElseThrow();
         Long first = digests.putIfAbsent(call.place(), digest);
         if (first != null && first != digest) {
-            nodes.verdict()
-                    .found(new AssertionError(
-                            "replicas differ in the digest of their states, " + first + " and " + digest + ", after "
-                                    + call.place() + ":" + machine.source().describe(call)));
+            verdict.found(
+                    new AssertionError("replicas differ in the digest of their states, " + first + " and " + digest
+                            + ", after " + call.place() + ":" + machine.source().describe(call)));
         }
     }
 
@@ -113,7 +114,7 @@ final class GroupMachines<S extends ReplicatedState> {
             @Override
             public void failed(AssertionError error) {
                 if (!disk.hasFailed()) {
-                    nodes.verdict().found(error);
+                    verdict.found(error);
                 }
             }
         };
@@ -127,28 +128,27 @@ final class GroupMachines<S extends ReplicatedState> {
      * version before it learns that a member has gone back. All later processes then have the new build.
      */
     boolean hasMetNewVersion(PeerId peer, Throwable cause) {
-        Optional<Rollout> overtaken = nodes.rollout()
-                .filter(rollout -> !states.containsKey(peer)
-                        && rollout.next().version() > rollout.old().version()
-                        && String.valueOf(cause.getMessage())
-                                .contains("uses version " + rollout.next().version() + " of the application"));
+        Optional<Rollout> overtaken = upgrade.filter(rollout -> !states.containsKey(peer)
+                && rollout.next().version() > rollout.old().version()
+                && String.valueOf(cause.getMessage())
+                        .contains("uses version " + rollout.next().version() + " of the application"));
         overtaken.ifPresent(rollout -> rollout.reached(rollout.next().version()));
         return overtaken.isPresent();
     }
 
     /** Returns whether the old build of an upgrade has applied a command without a rejection. */
-    boolean hasOldAccepted() {
+    public boolean hasOldAccepted() {
         return hasOldAccepted;
     }
 
     /** Returns lines that may explain why this member has halted. */
-    String lastFailure(PeerId peer) {
+    public String lastFailure(PeerId peer) {
         return Optional.ofNullable(recordings.get(peer))
                 .map(RecordingMachine::lastFailure)
                 .orElse("");
     }
 
-    void checkAtEnd(PeerId peer) {
+    public void checkAtEnd(PeerId peer) {
         plan.checkAtEnd(Objects.requireNonNull(states.get(peer), "a machine of the old build, or none"));
     }
 }

@@ -78,19 +78,19 @@ final class RecoveryChecks<S extends ReplicatedState> {
     /** Completes an upgrade. When the groups have the new version, all nodes crash and apply their logs again. */
     void servesAfterTheUpgrade(Rollout rollout) {
         awaitAllMembers();
-        if (rollout.returnIfHeldBack()) {
+        if (rollout.steps().returnIfHeldBack()) {
             servesAfterRestarts();
         }
-        for (int left = rollout.missingCommands(); left > 0; left--) {
+        for (int left = rollout.steps().missingCommands(); left > 0; left--) {
             first.serves(cluster.peersWithData().get(0), false);
         }
         awaitAllMembers();
-        while (rollout.step()) {
+        while (rollout.steps().step()) {
             servesAfterRestarts();
         }
         groups.forEach(group -> group.reachesVersion(rollout.next().version()));
         verdict.pass(first.timeouts(2));
-        rollout.restartAll();
+        rollout.steps().restartAll();
         servesAfterRestarts();
     }
 

@@ -356,7 +356,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
     private void mend() {
         faults().stopAndMend();
         nodes.application().calm();
-        nodes.rollout().ifPresent(Rollout::pause);
+        nodes.rollout().ifPresent(rollout -> rollout.steps().pause());
         first.clients().endOverload();
         simulation.network().options(environment.linksAtRest());
         for (GroupChecks<S> group : groups) {
@@ -386,7 +386,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                 + (changesMembers ? 0 : faults().replacements())
                 + autopilot.map(AutopilotChecks::causesOfElections).orElse(0L)
                 + nodes.library().upgrades()
-                + nodes.rollout().map(Rollout::restarts).orElse(0L)
+                + nodes.rollout().map(rollout -> rollout.steps().restarts()).orElse(0L)
                 + nodes.application().timesOutOfThreads()
                 + faults().injected().values().stream()
                         .mapToLong(count -> count)
@@ -466,7 +466,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         Map<String, Long> effects = new TreeMap<>(nodes.application().effects());
         effects.putAll(first.clients().effects());
         effects.putAll(faults().effects());
-        nodes.rollout().ifPresent(rollout -> effects.putAll(rollout.effects()));
+        nodes.rollout().ifPresent(rollout -> effects.putAll(rollout.steps().effects()));
         if (nodes.rollout().isPresent() && hasRecovered) {
             effects.put(OLD_BUILD_ACCEPTS, first.group().hasOldAccepted() ? 1L : 0L);
         }

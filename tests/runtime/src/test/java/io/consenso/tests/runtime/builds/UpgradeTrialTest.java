@@ -84,6 +84,39 @@ class UpgradeTrialTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource
+    void aCorrectVersionPassesWithPartitions(Protocol protocol) {
+        assertThat(passes(toCents(protocol, Home.HEAP).withPartitions(2), SEEDS).effects())
+                .containsKeys("upgrades of one node", "restarts of all upgraded nodes");
+    }
+
+    @Tag("long")
+    @Test
+    void aMigrationPassesWithPartitions() {
+        assertThat(passes(upgrade(Home.ROCKSDB, 2, Change.MIGRATION).withPartitions(2), 1)
+                        .effects())
+                .containsKey("restarts of all upgraded nodes");
+    }
+
+    @Tag("long")
+    @Test
+    void aRenamedCommandFailsWithPartitions() {
+        alwaysFails(upgrade(Home.HEAP, 2, Change.RENAMED_COMMAND).withPartitions(2), "different outcomes");
+    }
+
+    @Tag("long")
+    @Test
+    void oneBuildThatKnowsVersionsStaysAtTheFirstWithPartitions() {
+        Trial<?> trial = small(Trial.of(Raft.engine(), () -> new Stepping(false)))
+                .withPartitions(1)
+                .atEnd("the version", state -> assertThat(state.version).isOne())
+                .workload(UpgradeTrialTest::countOrRead);
+
+        assertThat(trial.runOnce(4).effects()).containsKey("restarts of all upgraded nodes");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
     void aCorrectVersionPassesInEveryKindOfGroup(Protocol protocol) {
         TestedEngine<?> engine = protocol == Protocol.RAFT ? new TestedRaft() : new TestedPaxos();
         List<Trial<?>> trials = List.of(

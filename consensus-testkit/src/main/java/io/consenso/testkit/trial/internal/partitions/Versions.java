@@ -1,0 +1,207 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.trial.internal.partitions;
+
+import io.consenso.PeerId;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.internal.environment.Rollout;
+import io.consenso.testkit.trial.internal.environment.RolloutSteps;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Rolls out a new build, and checks that no version rises before all wanted nodes support it. Without two builds of the
+ * application, the new one differs only in the versions that it declares.
+ */
+final class Versions {
+    /** The oldest version of the library that has partitions. */
+    private static final int LIBRARY_MIN = 4;
+
+    private static final int LIBRARY = ReplicaOptions.defaults().libraryVersion();
+
+    /** How long the directory may act on a list after the last node has dropped it, because frames are late. */
+    private static final int INTERVALS_OF_OLD_LIST = 25;
+
+    private final RunContext run;
+    private final List<? extends CheckedPartition<?>> partitions;
+    private final Declared old;
+    private final Declared next;
+    private final RolloutSteps steps;
+    private final boolean rollsOut;
+    private final Set<PeerId> haveRunNext = new TreeSet<>();
+    private final Set<PeerId> runOld = new TreeSet<>();
+
+    /** When a node has last followed each list. */
+    private final Map<Set<PeerId>, Long> followedAt = new HashMap<>();
+
+    private boolean mayRise;
+    private boolean isCalm;
+
+    private record Declared(int application, int library) {
+        static Declared reachedBy(Replica replica) {
+            var version = replica.status().version();
+            return new Declared(version.application(), version.library());
+        }
+
+        boolean exceeds(Declared other) {
+            return application > other.application || library > other.library;
+        }
+
+        @Override
+        public String toString() {
+            return "application version " + application + " and library version " + library;
+        }
+    }
+
+    Versions(
+            RunContext run,
+            List<? extends CheckedPartition<?>> partitions,
+            Optional<Rollout> upgrade,
+            boolean isDrawn) {
+        this.run = run;
+        this.partitions = partitions;
+        rollsOut = isDrawn || upgrade.isPresent();
+        if (upgrade.isPresent()) {
+            old = new Declared(upgrade.get().old().version(), LIBRARY);
+            next = new Declared(upgrade.get().next().version(), LIBRARY);
+        } else {
+            RandomGenerator random = run.simulation().random("versions");
+            // The workload and the checks of a state machine with versions may fit only the first one.
+            boolean ofApplication = isDrawn
+                    && random.nextInt(4) > 0
+                    && partitions.stream().noneMatch(each -> each.kind().noticesVersions());
+            boolean ofLibrary = isDrawn && (!ofApplication || random.nextInt(3) == 0);
+            old = new Declared(1, ofLibrary ? LIBRARY_MIN : LIBRARY);
+            next = new Declared(ofApplication ? 2 : 1, LIBRARY);
+        }
+        steps = upgrade.map(Rollout::steps).orElseGet(() -> new RolloutSteps(run.simulation(), true));
+    }
+
+    void start(List<SimulatedNode> nodes, Duration within) {
+        if (rollsOut) {
+            run.operator().note("rolls out " + next + " over " + old);
+            steps.start(
+                    nodes,
+                    within,
+                    () -> partitions.stream()
+                            .mapToInt(CheckedPartition::applied)
+                            .sum(),
+                    () -> mayRise);
+        }
+    }
+
+    /** Chooses the build of a process that starts now, and returns its options. */
+    ReplicaOptions starts(PeerId node) {
+        boolean isNew = steps.startsNew(node);
+        if (rollsOut && (isNew ? runOld.remove(node) : runOld.add(node))) {
+            run.operator().note(node + " runs the " + (isNew ? "new" : "old") + " build");
+        }
+        Declared declared = isNew && !steps.isHeldBack() ? next : old;
+        if (declared.exceeds(old)) {
+            haveRunNext.add(node);
+            followLists();
+        }
+        return run.shape().options().toBuilder()
+                .version(declared.application())
+                .libraryVersion(declared.library())
+                .build();
+    }
+
+    boolean runsOld(PeerId node) {
+        return runOld.contains(node);
+    }
+
+    /** Returns whether a copy had to halt, because the version has risen while its node was not wanted. */
+    boolean explainsHalt(PeerId node, Throwable cause) {
+        followLists();
+        return mayRise && runsOld(node) && String.valueOf(cause.getMessage()).contains("only supports");
+    }
+
+    private void followLists() {
+        long now = run.simulation().now();
+        Stream.concat(
+                        run.lists().inEffect(),
+                        run.cluster().nodes().map(node -> run.lists().lastReadBy(node.self())))
+                .forEach(list -> followedAt.put(list, now));
+        followedAt
+                .values()
+                .removeIf(at ->
+                        now - at > run.shape().intervals(INTERVALS_OF_OLD_LIST).toNanos());
+        mayRise |= followedAt.keySet().stream().anyMatch(haveRunNext::containsAll);
+    }
+
+    /** Checks the versions of all copies. Call it in each interval. */
+    void watch() {
+        if (rollsOut && !mayRise) {
+            followLists();
+            run.cluster()
+                    .nodes()
+                    .flatMap(node -> node.groups().values().stream())
+                    .forEach(this::requireSupported);
+        } else if (mayRise && isCalm) {
+            runOld.stream()
+                    .filter(node -> run.cluster().node(node).isPresent())
+                    .toList()
+                    .forEach(run.operator()::restart);
+        }
+    }
+
+    private void requireSupported(Replica replica) {
+        Declared reached = Declared.reachedBy(replica);
+        if (!mayRise && reached.exceeds(old)) {
+            throw new AssertionError(replica.group() + " has risen to " + reached + ", but "
+                    + run.lists().newest() + " are wanted, and only " + haveRunNext + " have supported that");
+        }
+    }
+
+    void calm() {
+        isCalm = true;
+        if (rollsOut) {
+            steps.pause();
+        }
+    }
+
+    /** Takes the remaining steps. All partitions must serve after each one, and rise in the end. They must be at rest. */
+    void finish() {
+        if (!rollsOut) {
+            return;
+        }
+        Recovery recovery = run.recovery();
+        steps.returnIfHeldBack();
+        recovery.within(Recovery.INTERVALS_TO_SERVE, () -> steps.missingCommands() == 0);
+        while (steps.step()) {
+            if (!mayRise) {
+                recovery.servesExcept("during the rollout", Set.of());
+            }
+        }
+        recovery.require(
+                recovery.within(
+                        Recovery.INTERVALS_TO_REST,
+                        () -> IntStream.range(0, partitions.size()).allMatch(this::hasRisen)),
+                "not all partitions reach " + next);
+        recovery.servesExcept("after the rollout", Set.of());
+        steps.restartAll();
+        recovery.rests("after the rollout");
+    }
+
+    private boolean hasRisen(int partition) {
+        return partitions.get(partition).version() >= next.application()
+                && run.cluster()
+                        .replicasOf(run.cluster().group(partition, partitions.size()))
+                        .anyMatch(replica -> !next.exceeds(Declared.reachedBy(replica)));
+    }
+
+    Map<String, Long> effects() {
+        return steps.effects();
+    }
+}
