@@ -36,7 +36,7 @@ final class FullDisks {
         }
         Recovery recovery = run.recovery();
         run.operator().note("the disks of " + before + " are full");
-        before.forEach(node -> full.put(node, copiesOn(node)));
+        before.forEach(node -> full.put(node, run.rules().copiesOn(node)));
         updateDisks();
         // The storages are asked for their space only from time to time.
         recovery.within(10, () -> false);
@@ -66,23 +66,17 @@ final class FullDisks {
     /** Returns whether a move between these nodes would free a full disk, improve the balance, and keep the zones. */
     private boolean couldRelieve(PeerId added, PeerId old) {
         return isFull(old)
-                && copiesOn(old) > votesOf(added) + 1
+                && run.rules().copiesOn(old) > votesOf(added) + 1
                 && run.shape().zone(added).equals(run.shape().zone(old));
     }
 
     private boolean isFull(PeerId node) {
-        return copiesOn(node) >= Objects.requireNonNull(full.get(node));
+        return run.rules().copiesOn(node) >= Objects.requireNonNull(full.get(node));
     }
 
     private long votesOf(PeerId node) {
         return IntStream.range(0, run.shape().count())
                 .filter(partition -> run.rules().partition(partition).voters().contains(node))
-                .count();
-    }
-
-    private long copiesOn(PeerId node) {
-        return IntStream.range(0, run.shape().count())
-                .filter(partition -> run.rules().partition(partition).copies().containsKey(node))
                 .count();
     }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -26,6 +27,7 @@ final class LoadFaults {
     /** A failed start leaves a state machine open, so a second one in the same process could not open its own files. */
     private final boolean mayFail;
 
+    private final Set<PeerId> haveFailed = new TreeSet<>();
     private boolean isDisturbing;
     private Optional<Broken> broken = Optional.empty();
     private boolean hasMetBroken;
@@ -60,9 +62,19 @@ final class LoadFaults {
             run.operator().note(process.peer() + (fails ? " fails to load " : " slowly loads ") + group);
             run.operator().count(fails ? "failed loads" : "slow loads");
             if (fails) {
+                haveFailed.add(process.peer());
                 throw failure();
             }
             process.takes(run.shape().intervals(random.nextInt(1, SLOW_INTERVALS_MAX)));
+        }
+    }
+
+    /** Restarts the nodes whose start has failed after a random fault, as a supervisor would. Call it in each interval. */
+    void watch() {
+        for (PeerId node : List.copyOf(run.cluster().refusedStarts().keySet())) {
+            if (haveFailed.remove(node)) {
+                run.operator().restart(node);
+            }
         }
     }
 
@@ -73,10 +85,11 @@ final class LoadFaults {
     /** Restarts a node with a copy that does not load. The partitions must be at rest. */
     void check() {
         int partition = random.nextInt(run.shape().count());
-        Broken copy = new Broken(
-                Shape.oneOf(random, run.rules().partition(partition).voters()),
-                run.cluster().group(partition, run.shape().count()),
-                !mayFail || random.nextBoolean());
+        PeerId holder = Shape.oneOf(random, run.rules().partition(partition).voters());
+        // A node need not start if all its partitions fail.
+        boolean hangs = !mayFail || run.rules().copiesOn(holder) < 2 || random.nextInt(3) == 0;
+        Broken copy =
+                new Broken(holder, run.cluster().group(partition, run.shape().count()), hangs);
         String when = "while " + copy.node() + (copy.hangs() ? " still loads " : " cannot load ") + copy.group();
         Recovery recovery = run.recovery();
         takeSnapshot(copy);

@@ -230,6 +230,7 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         rules.check();
         operator.watch();
         versions.watch();
+        loads.watch();
         verdict.finding().ifPresent(error -> {
             throw error;
         });

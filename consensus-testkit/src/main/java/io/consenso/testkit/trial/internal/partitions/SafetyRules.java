@@ -58,6 +58,13 @@ final class SafetyRules {
                 .toList();
     }
 
+    /** Returns how many partitions have a copy on the disk of this node. */
+    long copiesOn(PeerId node) {
+        return partitions.stream()
+                .filter(each -> each.ledger.copies().containsKey(node))
+                .count();
+    }
+
     boolean hasServed() {
         return hasServed;
     }
