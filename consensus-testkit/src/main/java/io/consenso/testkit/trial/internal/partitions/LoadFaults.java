@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 
 /** Lets copies load slowly or fail to load, and checks that each one fails alone. */
 final class LoadFaults {
-    private static final int LOADS_PER_FAULT = 4;
+    private static final int LOADS_PER_FAULT = 8;
     private static final int SLOW_INTERVALS_MAX = 40;
 
     private final RunContext run;
@@ -57,6 +57,11 @@ final class LoadFaults {
             }
             process.takes(run.shape().interval());
         }
+        mayDisturb(process, group);
+    }
+
+    /** Blocks or throws at random. The factory calls this too, because many copies have no snapshot to load. */
+    void mayDisturb(SimulatedNode process, String group) throws IOException {
         if (isDisturbing && random.nextInt(LOADS_PER_FAULT) == 0) {
             boolean fails = mayFail && random.nextBoolean();
             run.operator().note(process.peer() + (fails ? " fails to load " : " slowly loads ") + group);

@@ -301,8 +301,9 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
                     .start(node, lists.source(process.peer()));
         }
 
-        private ReplicatedState newMachine(SimulatedNode process, Node node, int partition) {
+        private ReplicatedState newMachine(SimulatedNode process, Node node, int partition) throws IOException {
             String group = cluster.group(partition, shape.count());
+            loads.mayDisturb(process, group);
             return partitions.get(partition).newMachine(process, versions.runsOld(process.peer()), () -> {
                 // A running replica that installs a snapshot has the faults of the schedule.
                 if (!node.groups().containsKey(group)) {

@@ -38,6 +38,7 @@ final class Versions {
     private final Declared next;
     private final RolloutSteps steps;
     private final boolean rollsOut;
+    private final boolean awaitsCommands;
     private final Set<PeerId> haveRunNext = new TreeSet<>();
     private final Set<PeerId> runOld = new TreeSet<>();
 
@@ -70,12 +71,12 @@ final class Versions {
             boolean isDrawn) {
         this.run = run;
         this.partitions = partitions;
+        RandomGenerator random = run.simulation().random("versions");
         rollsOut = isDrawn || upgrade.isPresent();
         if (upgrade.isPresent()) {
             old = new Declared(upgrade.get().old().version(), LIBRARY);
             next = new Declared(upgrade.get().next().version(), LIBRARY);
         } else {
-            RandomGenerator random = run.simulation().random("versions");
             // The workload and the checks of a state machine with versions may fit only the first one.
             boolean ofApplication = isDrawn
                     && random.nextInt(4) > 0
@@ -84,20 +85,25 @@ final class Versions {
             old = new Declared(1, ofLibrary ? LIBRARY_MIN : LIBRARY);
             next = new Declared(ofApplication ? 2 : 1, LIBRARY);
         }
+        // A rollout that waits often ends after the faults, where only the rule keeps the version from rising.
+        awaitsCommands = upgrade.isPresent() || random.nextInt(4) == 0;
         steps = upgrade.map(Rollout::steps).orElseGet(() -> new RolloutSteps(run.simulation(), true));
     }
 
     void start(List<SimulatedNode> nodes, Duration within) {
         if (rollsOut) {
             run.operator().note("rolls out " + next + " over " + old);
-            steps.start(
-                    nodes,
-                    within,
-                    () -> partitions.stream()
-                            .mapToInt(CheckedPartition::applied)
-                            .sum(),
-                    () -> mayRise);
+            if (awaitsCommands) {
+                steps.start(nodes, within, this::applied, () -> mayRise);
+            } else {
+                // The version should rise while the faults last.
+                steps.start(nodes, within.multipliedBy(2).dividedBy(3), () -> Integer.MAX_VALUE, () -> mayRise);
+            }
         }
+    }
+
+    private int applied() {
+        return partitions.stream().mapToInt(CheckedPartition::applied).sum();
     }
 
     /** Chooses the build of a process that starts now, and returns its options. */
@@ -144,16 +150,17 @@ final class Versions {
     void watch() {
         if (rollsOut && !mayRise) {
             followLists();
-            run.cluster()
-                    .nodes()
-                    .flatMap(node -> node.groups().values().stream())
-                    .forEach(this::requireSupported);
+            replicas().forEach(this::requireSupported);
         } else if (mayRise && isCalm) {
             runOld.stream()
                     .filter(node -> run.cluster().node(node).isPresent())
                     .toList()
                     .forEach(run.operator()::restart);
         }
+    }
+
+    private Stream<Replica> replicas() {
+        return run.cluster().nodes().flatMap(node -> node.groups().values().stream());
     }
 
     private void requireSupported(Replica replica) {
@@ -168,6 +175,9 @@ final class Versions {
         isCalm = true;
         if (rollsOut) {
             steps.pause();
+            if (replicas().anyMatch(replica -> Declared.reachedBy(replica).exceeds(old))) {
+                run.operator().count("versions that rise during the faults");
+            }
         }
     }
 
@@ -190,7 +200,9 @@ final class Versions {
                         () -> IntStream.range(0, partitions.size()).allMatch(this::hasRisen)),
                 "not all partitions reach " + next);
         recovery.servesExcept("after the rollout", Set.of());
-        steps.restartAll();
+        if (awaitsCommands) {
+            steps.restartAll();
+        }
         recovery.rests("after the rollout");
     }
 

@@ -111,7 +111,7 @@ class UpgradeTrialTest {
                 .atEnd("the version", state -> assertThat(state.version).isOne())
                 .workload(UpgradeTrialTest::countOrRead);
 
-        assertThat(trial.runOnce(4).effects()).containsKey("restarts of all upgraded nodes");
+        assertThat(trial.runOnce(4).effects()).containsKey("runs that replace nodes during the faults");
     }
 
     @Tag("long")
