@@ -278,9 +278,9 @@ public final class Trial<S extends ReplicatedState> {
      * majority, it must wait. The engine must allow any number of voters.
      *
      * <p>With {@link FaultKind#SLOW_RESTORE}, copies load slowly or fail to load, and the others must serve. With {@link
-     * FaultKind#LOW_SPACE}, all disks fill up, and added nodes must relieve them. With {@link FaultKind#OLDER_BUILD}, a new
-     * version is rolled out, which must not rise before all wanted nodes support it. A state machine that overrides
-     * {@code versionRaised} or has migrations stays at version 1; test its versions with {@link #ofUpgrade}.
+     * FaultKind#LOW_SPACE}, all disks fill up, and added nodes must relieve them. With {@link FaultKind#OLDER_BUILD},
+     * a new version is rolled out, which must not rise before all wanted nodes support it. A state machine that
+     * overrides {@code versionRaised} or has migrations stays at version 1; test it with {@link #ofUpgrade}.
      *
      * <p>A run throws {@link IllegalStateException} together with a witness, {@link #groups}, {@link #storage}, {@link
      * #observe} or {@link #comparingWholeStates}.

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Fills the disks of all wanted nodes, adds the spare nodes, and checks that copies move to them. A simulated disk has no
- * size, so it has space again when its node has deleted the copy of a partition.
+ * Fills the disks of all wanted nodes, adds the spare nodes, and checks that copies move to them. A simulated disk
+ * has no size, so it has space again when its node has deleted the copy of a partition.
  */
 final class FullDisks {
     private final RunContext run;

@@ -74,7 +74,7 @@ final class LoadFaults {
         }
     }
 
-    /** Restarts the nodes whose start has failed after a random fault, as a supervisor would. Call it in each interval. */
+    /** Restarts the nodes whose start has failed after a random fault. Call it in each interval. */
     void watch() {
         for (PeerId node : List.copyOf(run.cluster().refusedStarts().keySet())) {
             if (haveFailed.remove(node)) {

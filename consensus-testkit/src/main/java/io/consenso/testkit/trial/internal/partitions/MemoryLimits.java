@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Gives the nodes a small memory budget, and checks that their calls to all partitions draw from it and give it back. */
+/** Gives the nodes a small memory budget, and checks that their calls to all partitions draw from it. */
 final class MemoryLimits {
     private static final long SMALL_BYTES = 128 << 10;
 

@@ -181,7 +181,7 @@ final class Versions {
         }
     }
 
-    /** Takes the remaining steps. All partitions must serve after each one, and rise in the end. They must be at rest. */
+    /** Takes the remaining steps, beginning at rest. All partitions must serve meanwhile, and rise in the end. */
     void finish() {
         if (!rollsOut) {
             return;

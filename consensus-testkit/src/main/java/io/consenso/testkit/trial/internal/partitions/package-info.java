@@ -21,8 +21,8 @@
  * <p>{@code SafetyRules} checks rules 1, 2 and 4 all the time, and {@code SimulatedPartitions} rule 3 at each deletion.
  * After the faults, some runs check rule 5 without the directory, and some check rule 6 with a silent node. Runs with enough
  * zones then begin more moves, and lose a whole zone in the middle of one; all partitions must serve. Some runs
- * then restart a node with a copy that does not load, fill all disks ({@code FullDisks}), or overload a node. In the end,
- * everything must be at rest and balanced.
+ * then restart a node with a copy that does not load, fill all disks ({@code FullDisks}), or overload a node.
+ * In the end, everything must be at rest and balanced.
  */
 @NullMarked
 package io.consenso.testkit.trial.internal.partitions;
