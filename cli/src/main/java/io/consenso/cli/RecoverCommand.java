@@ -6,6 +6,7 @@ import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.Words;
 import io.consenso.cli.internal.PartitionName;
+import io.consenso.cli.internal.RecoveryPlan;
 import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
@@ -21,30 +22,38 @@ import io.consenso.transport.netty.NettyOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Continues a group whose majority is lost. */
+/** Continues a group whose majority is lost, or all such groups among the partitions of a name. */
 @NullUnmarked // picocli fills the fields
 @Command(
         name = "recover",
         description = "Offline: continues a group with one member after a majority is lost for ever.")
 final class RecoverCommand extends DirectoryCommand {
     private static final String USER_NAME = "${sys:user.name}";
-    private static final String ONE_BY_ONE =
-            ", with --group. Recover only those that have lost their majority, and each on"
-                    + " one node: 'consenso status' lists them while the remaining nodes run";
+    private static final String ONE_OR_ALL =
+            ", with --group. Recover only those that have lost their majority. To find and"
+                    + " recover all of them, name the lost nodes with --lost, and run the command on all others at the same time";
 
     @Mixin
     private NetworkOptions network;
 
-    @Option(names = "--group", paramLabel = "NAME", description = "The group, if the directory has several.")
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "The group or the partitions, if the directory has several.")
     private String group;
 
     @Option(
@@ -53,6 +62,20 @@ final class RecoverCommand extends DirectoryCommand {
             paramLabel = "ID=HOST:PORT",
             description = "The peers with which this node is started, including itself; commas separate them.")
     private List<String> peers;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "ID",
+            description = "Recovers all partitions that have no majority without these nodes; commas separate them."
+                    + " Run it on all other nodes at the same time.")
+    private List<String> lost;
+
+    @Option(
+            names = "--wait",
+            defaultValue = "10m",
+            paramLabel = "TIME",
+            description = "With --lost, how long to wait for the other nodes; 10m by default.")
+    private Duration wait;
 
     @Option(names = "--id", paramLabel = "ID", description = "Refuses the directory of another node.")
     private PeerId id;
@@ -76,6 +99,9 @@ final class RecoverCommand extends DirectoryCommand {
 
     record Result(boolean done, long lastIndex, long lastEpoch, long committedIndex, String refusal) {}
 
+    /** The path is null if this node has moved nothing aside. */
+    record PartitionsResult(boolean done, List<RecoveryPlan> groups, String movedTo) {}
+
     /** What the directory says about the replica. */
     private record Survivor(PeerId self, String cluster, String group, EngineFactory<?> engine) {
         SurvivingReplica on(Node node) {
@@ -84,8 +110,11 @@ final class RecoverCommand extends DirectoryCommand {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         Map<PeerId, InetSocketAddress> addresses = addresses();
+        if (lost != null) {
+            return show(recoverPartitions(addresses));
+        }
         SurvivingReplica.Report report;
         try (Progress progress = new Progress("opening " + data)) {
             report = run(addresses, progress);
@@ -100,6 +129,56 @@ final class RecoverCommand extends DirectoryCommand {
                         report.committedIndex(),
                         report.refusal().orElse(null)));
         return report.refusal().isPresent() ? Consenso.FAILED : 0;
+    }
+
+    private PartitionsResult recoverPartitions(Map<PeerId, InetSocketAddress> addresses)
+            throws IOException, InterruptedException {
+        Set<PeerId> gone = Stream.of(String.join(",", lost).split(",", -1))
+                .filter(item -> !item.isBlank())
+                .map(item -> PeerId.of(item.strip()))
+                .collect(Collectors.toSet());
+        try (Progress progress = new Progress("opening " + data);
+                ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
+            requireOwner(storage);
+            String set = Optional.ofNullable(group)
+                    .or(() -> PartitionName.onlySetOf(new StoredPartitions(storage).groups()))
+                    .filter(name -> PartitionName.isNameOfSet(name) && engine == null)
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "--lost needs the name of all partitions as --group, and takes no --engine"));
+            PartitionsRecovery recovery = new PartitionsRecovery(
+                    data,
+                    (self, cluster) -> network.bind(NettyOptions.builder(self, addresses), cluster),
+                    addresses.keySet(),
+                    gone,
+                    wait,
+                    yes ? Optional.of(author()) : Optional.empty(),
+                    progress);
+            List<RecoveryPlan> plans = recovery.plan(storage, set);
+            Optional<Path> aside = yes ? recovery.carryOut(plans, storage.self(), storage.cluster()) : Optional.empty();
+            return new PartitionsResult(yes, plans, aside.map(Path::toString).orElse(null));
+        }
+    }
+
+    private int show(PartitionsResult result) {
+        List<String> lines = new ArrayList<>();
+        result.groups().forEach(plan -> plan.line().ifPresent(lines::add));
+        int count = result.groups().size();
+        lines.add((count - lines.size()) + " of " + count + " groups have their majority, and stay as they are.");
+        if (result.movedTo() != null) {
+            lines.add("The outdated copies of this node are in " + result.movedTo() + ".");
+        }
+        lines.add(
+                yes
+                        ? "Done. When all surviving nodes have printed this, start them as always."
+                        : "Nothing has changed. To continue, repeat the command with --yes on all surviving nodes.");
+        print(lines, result);
+        return result.groups().stream().anyMatch(plan -> plan.refusal() != null) ? Consenso.FAILED : 0;
+    }
+
+    private void requireOwner(ReadOnlyStorage storage) throws IOException {
+        if (id != null && !id.equals(storage.self())) {
+            throw new IOException(data + " belongs to " + storage.self() + ", not to " + id);
+        }
     }
 
     /** Opens the directory for writing only with {@code --yes}, and only when its data is known to be intact. */
@@ -125,14 +204,12 @@ final class RecoverCommand extends DirectoryCommand {
     }
 
     private Survivor verified(ReadOnlyStorage storage, Progress progress) throws IOException {
-        if (id != null && !id.equals(storage.self())) {
-            throw new IOException(data + " belongs to " + storage.self() + ", not to " + id);
-        }
+        requireOwner(storage);
         StoredPartitions stored = new StoredPartitions(storage);
         List<String> groups = stored.groups();
         Optional.ofNullable(group)
                 .or(() -> PartitionName.onlySetOf(groups))
-                .ifPresent(named -> stored.requireOneGroup(named, ONE_BY_ONE));
+                .ifPresent(named -> stored.requireOneGroup(named, ONE_OR_ALL));
         if (group == null && groups.size() != 1) {
             throw new IllegalArgumentException(data + " has the groups " + groups + "; name one with --group");
         }

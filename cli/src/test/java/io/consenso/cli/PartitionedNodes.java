@@ -12,6 +12,7 @@ import io.consenso.ReadMode;
 import io.consenso.StateMachine;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.client.ClientOptions;
+import io.consenso.engine.EngineFactory;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
@@ -49,6 +50,7 @@ final class PartitionedNodes implements AutoCloseable {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     int copies = 3;
+    EngineFactory<?> engine = Raft.engine();
     final ReplicaOptions.Builder options = ReplicaOptions.builder();
     int exitCode;
 
@@ -123,7 +125,7 @@ final class PartitionedNodes implements AutoCloseable {
                         .partitions(COUNT)
                         .copies(copies)
                         .zone("zone-" + id)
-                        .engine(Raft.engine())
+                        .engine(engine)
                         .stateMachine(partition -> new Lines())
                         .options(
                                 options.servesClients(true).requestTimeout(LONG).build())

@@ -4,9 +4,11 @@ package io.consenso.runtime;
 
 import io.consenso.Bytes;
 import io.consenso.Internal;
+import io.consenso.engine.EngineFactory;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -48,8 +50,32 @@ public final class StoredGroup {
 
     /** Returns the name of the engine that has written the log, or an empty text. */
     public String engine() throws IOException {
-        return RuntimeState.parseFrom(log.hardState().orElse(Bytes.EMPTY).toArray())
-                .getEngineName();
+        return state().getEngineName();
+    }
+
+    /** Returns the id of the group, or 0 if the replica has not recorded it. */
+    public long groupId() throws IOException {
+        return state().getGroupId();
+    }
+
+    /** Returns a random number for each restore and recovery that has led to the present history, the oldest first. */
+    public List<Long> histories() throws IOException {
+        return state().getGroup().getContinuationsList().stream()
+                .map(Continuation::getStorageId)
+                .toList();
+    }
+
+    /**
+     * Returns a survivor that does not ask the other members. The caller must know that none of them runs.
+     *
+     * @param node a node on this storage
+     */
+    public SurvivingReplica survivorWithoutAsking(Node node, EngineFactory<?> engine) {
+        return new SurvivingReplica(node, group, engine, false);
+    }
+
+    private RuntimeState state() throws IOException {
+        return RuntimeState.parseFrom(log.hardState().orElse(Bytes.EMPTY).toArray());
     }
 
     /** Passes the entries from this index on to the action, in order. The last ones may be uncommitted. */

@@ -63,6 +63,7 @@ public final class SurvivingReplica {
     private final Node node;
     private final String group;
     private final EngineFactory<?> engine;
+    private final boolean asksOthers;
 
     /**
      * Selects the replica of this node.
@@ -70,6 +71,12 @@ public final class SurvivingReplica {
      * @param engine the protocol of the group, with the same options as before
      */
     public SurvivingReplica(Node node, String group, EngineFactory<?> engine) {
+        this(node, group, engine, true);
+    }
+
+    /** @param asksOthers false if the caller has found out by itself which members are lost */
+    SurvivingReplica(Node node, String group, EngineFactory<?> engine, boolean asksOthers) {
+        this.asksOthers = asksOthers;
         this.node = node;
         this.group = group;
         this.engine = engine;
@@ -242,7 +249,7 @@ public final class SurvivingReplica {
         } else if (members.isWitness(node.self())) {
             refusal = Optional.of(node.self() + " is a witness, which stores no commands");
         } else {
-            refusal = ask(stored, answers);
+            refusal = asksOthers ? ask(stored, answers) : Optional.empty();
         }
         return new Report(
                 node.self(),

@@ -127,7 +127,7 @@ public record StoredPartitions(Storage storage) {
     }
 
     /** Returns whether the replica has belonged to a group. */
-    private boolean hasRun(String group) {
+    boolean hasRun(String group) {
         return storage.log(group).hardState().flatMap(StoredMembers::founders).isPresent();
     }
 
