@@ -71,6 +71,7 @@ module io.consenso.api {
             io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to
             consensus.cli,
+            io.consenso.partitions,
             io.consenso.testkit;
     exports io.consenso.spi;
 

@@ -29,6 +29,8 @@ import picocli.CommandLine.Command;
             GroupCommand.ReplaceDisk.class,
             GroupCommand.Transfer.class,
             RaiseVersionCommand.class,
+            MovesCommand.Pause.class,
+            MovesCommand.Resume.class,
             GroupCommand.RemoveConsumer.class,
             GroupCommand.Snapshot.class,
             GroupCommand.TakeBackup.class,
@@ -47,7 +49,7 @@ import picocli.CommandLine.Command;
             "1:failed or refused; status: no leader",
             "2:wrong options",
             "3:the change may still take effect",
-            "4:status: there is a leader, but a member is not ready; check: a member was not checked",
+            "4:status: there is a leader, but a member is not ready or a copy is missing; check: a member was not checked",
             "5:check: a member differs"
         },
         footer =

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.Bytes;
 import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.cli.internal.Target;
+import io.consenso.partitions.PartitionCalls;
 import io.consenso.partitions.proto.Picture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,12 +25,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What all partitions of a name and their directory have reported. Copies, leaders and health come from the replicas. Zones,
- * moves and advice come from the directory, and are missing without it.
+ * sizes, moves and advice come from the directory, and are missing without it.
  *
  * @param members the nodes
  * @param copies null if the directory does not answer
  * @param version null if the directory does not report it
  * @param partitions by number; empty until they are founded
+ * @param movesPaused null if the directory does not answer
+ * @param key null unless the operator has asked for one
  */
 record PartitionsStatus(
         String group,
@@ -38,7 +42,10 @@ record PartitionsStatus(
         List<String> advice,
         VersionText.@Nullable OfPartitions version,
         GroupStatus directory,
-        List<GroupStatus> partitions)
+        List<GroupStatus> partitions,
+        @Nullable Boolean movesPaused,
+        List<PlacementRow> placement,
+        @Nullable KeyRow key)
         implements StatusReport {
     /** A silent member delays its partition by two seconds, so this many are asked at a time. */
     private static final int THREADS = 256;
@@ -46,7 +53,23 @@ record PartitionsStatus(
     private static final Duration DIRECTORY_TIMEOUT = Duration.ofSeconds(3);
 
     record NodeRow(
-            String id, @Nullable String zone, String address, boolean wanted, int copies, int leaders, String health) {
+            String id,
+            @Nullable String zone,
+            String address,
+            boolean wanted,
+            int copies,
+            int leaders,
+            String health,
+            long sizeBytes,
+            @Nullable Long freeBytes) {
+        /** Scripts read the table by its columns, so the disk has a line of its own. */
+        Optional<String> diskLine() {
+            String free = freeBytes == null ? "" : ", " + PlacementRow.size(freeBytes) + " free";
+            return sizeBytes == 0 && free.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("Disk of " + id + ": " + PlacementRow.size(sizeBytes) + " in copies" + free);
+        }
+
         List<String> cells() {
             return List.of(
                     id,
@@ -67,6 +90,19 @@ record PartitionsStatus(
         String sentence() {
             return adds.isEmpty() ? "removing " + String.join(", ", removes) : "adding " + String.join(", ", adds);
         }
+    }
+
+    record KeyRow(String key, int partition, String group) {}
+
+    /** Returns this status with the partition of a key. That needs no directory. */
+    PartitionsStatus withKey(String text) {
+        if (partitions.isEmpty()) {
+            return this;
+        }
+        int number = PartitionCalls.partitionOf(Bytes.ofUtf8(text), partitions.size());
+        KeyRow row = new KeyRow(text, number, partitions.get(number).group());
+        return new PartitionsStatus(
+                group, members, copies, moves, advice, version, directory, partitions, movesPaused, placement, row);
     }
 
     static PartitionsStatus ask(RemotePartitions remote) {
@@ -126,7 +162,12 @@ record PartitionsStatus(
                 picture.map(known -> List.copyOf(known.getAdviceList())).orElse(List.of()),
                 picture.flatMap(VersionText.OfPartitions::in).orElse(null),
                 directory,
-                partitions);
+                partitions,
+                picture.map(known -> known.getPause().getPaused()).orElse(null),
+                picture.filter(any -> !partitions.isEmpty())
+                        .map(PlacementRow::allIn)
+                        .orElse(List.of()),
+                null);
     }
 
     private static NodeRow row(Picture.PlacedNode node, List<GroupStatus.Row> replicas, boolean hasDirectory) {
@@ -145,7 +186,9 @@ record PartitionsStatus(
                 node.getEntry().getWanted(),
                 replicas.size(),
                 (int) replicas.stream().filter(GroupStatus.Row::leads).count(),
-                health);
+                health,
+                node.getSizeBytes(),
+                node.hasFreeBytes() ? node.getFreeBytes() : null);
     }
 
     private static List<Move> movesIn(Picture picture) {
@@ -184,6 +227,7 @@ record PartitionsStatus(
         }
         return copies != null
                         && directory.exitCode() == 0
+                        && placement.stream().allMatch(row -> row.missingCopies() == 0)
                         && partitions.stream().allMatch(partition -> partition.exitCode() == 0)
                         && members.stream().allMatch(node -> node.health().equals(GroupStatus.READY))
                 ? 0
@@ -216,6 +260,8 @@ record PartitionsStatus(
                         : List.of(partition.members().isEmpty() ? GroupStatus.NO_ANSWER : "no leader")));
         lines.addAll(found(partitions, GroupStatus::differences));
         lines.addAll(found(partitions, PartitionsStatus::problems));
+        members.forEach(node -> node.diskLine().ifPresent(lines::add));
+        lines.addAll(PlacementRow.lines(placement));
         lines.addAll(moveLines());
         // Migrations that run must not displace one that has stopped.
         lines.addAll(migrationLines(true));
@@ -230,6 +276,11 @@ record PartitionsStatus(
         // Partitions on different nodes share a line if their advice is the same.
         lines.addAll(found(ofEach, own -> merged.lines(own::contains)));
         advice.forEach(text -> lines.add("Advice of the directory: " + text));
+        if (key != null) {
+            String holders = holders(partitions.get(key.partition()));
+            lines.add("The key '" + key.key() + "' belongs to " + key.group()
+                    + (holders.isEmpty() ? "" : ", on " + holders) + ".");
+        }
         return lines;
     }
 
@@ -248,10 +299,14 @@ record PartitionsStatus(
                 + " partitions have a leader" + (copies == null ? "." : "; wanted copies: " + copies + ".");
     }
 
-    private String directoryLine() {
-        String holders = directory.members().stream()
+    private static String holders(GroupStatus status) {
+        return status.members().stream()
                 .map(row -> row.id() + (row.leads() ? " (leader)" : row.isSilent() ? " (no answer)" : ""))
                 .collect(Collectors.joining(", "));
+    }
+
+    private String directoryLine() {
+        String holders = holders(directory);
         if (copies != null || directory.hasLeader()) {
             return "The directory is on " + (holders.isEmpty() ? "nodes that this command cannot reach" : holders)
                     + (copies != null ? "." : ", but has not told the zones and moves yet.");

@@ -29,6 +29,12 @@ class StatusCommand extends RemoteCommand {
             description = "The name of the group or of the partitions; all groups of the node by default.")
     private @Nullable String group;
 
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "Also shows which partition Partitions.of(key) calls for this key.")
+    private @Nullable String key;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (Transport transport = connect()) {
@@ -46,6 +52,19 @@ class StatusCommand extends RemoteCommand {
     }
 
     List<StatusReport> ask(Transport transport) {
+        List<StatusReport> reports = askGroups(transport);
+        String wanted = key;
+        if (wanted == null) {
+            return reports;
+        } else if (reports.stream().noneMatch(PartitionsStatus.class::isInstance)) {
+            throw new IllegalArgumentException("--key needs partitions; give the name of all of them as --group");
+        }
+        return reports.stream()
+                .map(report -> report instanceof PartitionsStatus all ? all.withKey(wanted) : report)
+                .toList();
+    }
+
+    private List<StatusReport> askGroups(Transport transport) {
         if (group != null) {
             try (Target target = Target.find(transport, group, clientOptions())) {
                 return List.of(

@@ -5,6 +5,7 @@ package io.consenso.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.partitions.Placement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -126,6 +127,49 @@ class PartitionCommandsTest {
                 .doesNotContain("orders.node", "join()");
         nodes.found("a", "b", "c", "d");
         nodes.assertValues("d");
+    }
+
+    @Test
+    void statusShowsThePauseTheSizesAndAKey() throws IOException {
+        String group = nodes.found("a", "b", "c").partitionOf("123456789").group();
+        nodes.writeValues("a");
+        nodes.run(0, "snapshot a @a");
+
+        assertThat(nodes.run(0, "pause-moves @b")).startsWith("moves are paused");
+        assertThat(nodes.await(0, "status --key 123456789 @a", "Size of the state"))
+                .contains(
+                        "moves are paused",
+                        "Disk of c: ",
+                        "iB free",
+                        "The key '123456789' belongs to " + group + ", on a");
+        assertThat(nodes.placement().nodes().get(0).sizeBytes()).isPositive();
+        assertThat(nodes.run(2, "resume-moves @a --group " + group)).contains("names one group");
+        assertThat(nodes.run(2, "status --key k @a --group " + group)).contains("--key needs partitions");
+        nodes.run(0, "resume-moves @c");
+        assertThat(nodes.run("status --json --key 123456789 @a"))
+                .contains(
+                        "\"movesPaused\":false",
+                        "\"freeBytes\":",
+                        "\"missingCopies\":0",
+                        "\"key\":\"123456789\",\"partition\":3");
+    }
+
+    @Test
+    void onlyAnAdministratorOrANodePausesMoves() throws IOException {
+        nodes.wrapper = transport -> new ForwardingTransport(transport) {
+            @Override
+            public boolean mayAdminister(PeerId client) {
+                return false;
+            }
+        };
+        nodes.found("a", "b", "c");
+
+        for (String id : List.of("a", "b", "c")) {
+            assertThat(nodes.run(1, "pause-moves @" + id)).contains("no certificate of an administrator");
+        }
+        assertThat(nodes.placement().areMovesPaused()).isFalse();
+        assertThat(nodes.on("a").pauseMoves().join().areMovesPaused()).isTrue();
+        assertThat(nodes.on("b").resumeMoves().join().areMovesPaused()).isFalse();
     }
 
     @Test

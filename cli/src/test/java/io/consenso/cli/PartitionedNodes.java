@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ final class PartitionedNodes implements AutoCloseable {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     int copies = 3;
+    UnaryOperator<Transport> wrapper = transport -> transport;
     EngineFactory<?> engine = Raft.engine();
     final ReplicaOptions.Builder options = ReplicaOptions.builder();
     int exitCode;
@@ -119,7 +121,7 @@ final class PartitionedNodes implements AutoCloseable {
             if (!running.containsKey(id)) {
                 PeerId self = PeerId.of(id);
                 Node node = Node.start(
-                        NettyTransport.bind(self, Map.of(self, Addresses.parse(address(id)))),
+                        wrapper.apply(NettyTransport.bind(self, Map.of(self, Addresses.parse(address(id))))),
                         RocksStorage.at(directory.resolve(id)));
                 Partitions partitions = Partitions.builder("orders")
                         .partitions(COUNT)

@@ -86,6 +86,27 @@ class PartitionsStatusTest {
     }
 
     @Test
+    void aMissingCopyDegradesAlthoughAllOthersAreReady() {
+        picture.setCopies(2).getDirectoryBuilder().addHolders(0);
+
+        assertThat(status().lines()).contains("Directory: missing copies: 1", "Partitions 0-1999: missing copies: 1");
+        assertThat(status().exitCode()).isEqualTo(Consenso.DEGRADED);
+    }
+
+    @Test
+    void sizesAndFreeSpaceAppearIfTheyAreReported() {
+        picture.getNodesBuilder(0).setSizeBytes(3L << 29).setFreeBytes(0);
+        picture.getPartitionsBuilder(3).setSizeBytes(1L << 29);
+        picture.getPartitionsBuilder(7).setSizeBytes(1L << 30);
+
+        assertThat(status().lines())
+                .contains(
+                        "Disk of a: 1.5 GiB in copies, 0 B free",
+                        "Size of the state: 1.5 GiB; the largest partition is 7, with 1.0 GiB")
+                .noneMatch(line -> line.startsWith("Disk of b"));
+    }
+
+    @Test
     void onePartitionWithoutALeaderFails() {
         partitions.set(5, group(row("a", "follower", List.of(), null)));
         assertThat(status().lines()).contains("Partition 5: no leader").noneMatch(line -> line.contains("tolerates"));

@@ -110,6 +110,16 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
         return this;
     }
 
+    /** Does what {@link Partitions#pauseMoves} does. With TLS, it needs the certificate of an administrator. */
+    public CompletableFuture<Placement> pauseMoves() {
+        return MappedFuture.of(router.setMovesPaused(true), picture -> new Placement(channel.names(), picture));
+    }
+
+    /** Does what {@link Partitions#resumeMoves} does. With TLS, it needs the certificate of an administrator. */
+    public CompletableFuture<Placement> resumeMoves() {
+        return MappedFuture.of(router.setMovesPaused(false), picture -> new Placement(channel.names(), picture));
+    }
+
     /** Returns the worst {@link Client#health} among the partitions that this client has used. Never blocks. */
     public Health health() {
         return router.health();

@@ -3,6 +3,7 @@
 package io.consenso.partitions;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.GroupCalls;
@@ -133,6 +134,24 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
      */
     public SortedMap<Integer, Replica> replicas() {
         return running.replicas();
+    }
+
+    /**
+     * Keeps further moves from beginning, on all nodes and across restarts, until {@link #resumeMoves}. Moves that have
+     * begun finish, and lost copies are still replaced. The future returns the placement once the pause is stored.
+     *
+     * <p>It fails like {@link #placement}, with {@link ConsensusException.ChangeRefused} below version 5 of the library,
+     * and with {@link ConsensusException.OutcomeUnknown} if the directory does not confirm in time. You may repeat it.
+     */
+    public CompletableFuture<Placement> pauseMoves() {
+        return MappedFuture.of(
+                running.router().setMovesPaused(true), picture -> new Placement(settings.names(), picture));
+    }
+
+    /** Ends the pause of {@link #pauseMoves}, if there is one. The future completes and fails in the same way. */
+    public CompletableFuture<Placement> resumeMoves() {
+        return MappedFuture.of(
+                running.router().setMovesPaused(false), picture -> new Placement(settings.names(), picture));
     }
 
     /** Returns the replica of the directory, if this node has one. The rules of {@link #replicas} hold. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.partitions;
 
+import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
@@ -9,12 +10,14 @@ import io.consenso.Version;
 import io.consenso.client.Client;
 import io.consenso.partitions.internal.base.Identities;
 import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.base.Pictures;
 import io.consenso.partitions.internal.base.Versions;
 import io.consenso.partitions.proto.Picture;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,10 +36,9 @@ public final class Placement {
                 .toList();
         int count = picture.getPartitionsCount();
         partitions = IntStream.range(0, count)
-                .mapToObj(
-                        number -> new Partition(number, names.group(number, count), picture.getPartitions(number), ids))
+                .mapToObj(number -> new Partition(number, names.group(number, count), picture, ids))
                 .toList();
-        directory = new Partition(Names.DIRECTORY, names.directory(), picture.getDirectory(), ids);
+        directory = new Partition(Names.DIRECTORY, names.directory(), picture, ids);
         Map<PeerId, Integer> copies = new HashMap<>();
         Map<PeerId, Integer> leaders = new HashMap<>();
         for (Partition partition : partitions) {
@@ -54,6 +56,16 @@ public final class Placement {
     /** Returns the partitions, by number. */
     public List<Partition> partitions() {
         return partitions;
+    }
+
+    /** Returns the partition that {@link PartitionCalls#of(Bytes)} calls for this key. */
+    public Partition partitionOf(Bytes key) {
+        return partitions.get(PartitionCalls.partitionOf(key, partitions.size()));
+    }
+
+    /** Does the same as {@link #partitionOf(Bytes)} with the key in UTF-8. */
+    public Partition partitionOf(String key) {
+        return partitionOf(Bytes.ofUtf8(key));
     }
 
     /** Returns the group of the directory. It has the number -1. */
@@ -94,6 +106,11 @@ public final class Placement {
     /** Returns whether all nodes answer, and all copies and leaders are ready and where they should be. */
     public boolean isSettled() {
         return picture.getSettled();
+    }
+
+    /** Returns whether the moves are {@linkplain Partitions#pauseMoves paused}. */
+    public boolean areMovesPaused() {
+        return picture.getPause().getPaused();
     }
 
     /** Returns lines for operators that say what the directory waits for, with the remedies. */
@@ -151,6 +168,16 @@ public final class Placement {
             return copies;
         }
 
+        /** Returns the sum of the {@linkplain Partition#sizeBytes sizes} of its copies, or 0 if it reports none. */
+        public long sizeBytes() {
+            return node.getSizeBytes();
+        }
+
+        /** Returns roughly how many bytes its disk can take above the reserve, if it reports that. */
+        public OptionalLong freeBytes() {
+            return node.hasFreeBytes() ? OptionalLong.of(node.getFreeBytes()) : OptionalLong.empty();
+        }
+
         /** Returns how many partitions it leads. */
         public int leaders() {
             return leaders;
@@ -172,8 +199,14 @@ public final class Placement {
         private final List<PeerId> wanted;
         private final List<PeerId> target;
         private final Optional<PeerId> leader;
+        private final long sizeBytes;
+        private final int missingCopies;
 
-        private Partition(int number, String group, Picture.PlacedPartition placed, List<PeerId> ids) {
+        private Partition(int number, String group, Picture picture, List<PeerId> ids) {
+            Picture.PlacedPartition placed =
+                    number == Names.DIRECTORY ? picture.getDirectory() : picture.getPartitions(number);
+            sizeBytes = placed.getSizeBytes();
+            missingCopies = Pictures.missingCopies(picture, number);
             this.number = number;
             this.group = group;
             identity = Optional.of(Identities.decode(placed.getIdentity())).filter(known -> known.groupId() != 0);
@@ -206,6 +239,19 @@ public final class Placement {
         /** Returns the leader, unless none reports. */
         public Optional<PeerId> leader() {
             return leader;
+        }
+
+        /**
+         * Returns roughly the size of its largest copy, without the log, or 0 if none reports a size. A state in memory
+         * counts with its newest snapshot.
+         */
+        public long sizeBytes() {
+            return sizeBytes;
+        }
+
+        /** Returns how many copies it lacks. A copy on a silent node counts as missing. */
+        public int missingCopies() {
+            return missingCopies;
         }
 
         /** Returns the nodes that receive a copy now. */

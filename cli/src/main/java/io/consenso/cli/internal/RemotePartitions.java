@@ -164,6 +164,10 @@ public final class RemotePartitions implements AutoCloseable {
         return router.placement();
     }
 
+    public CompletableFuture<Picture> setMovesPaused(boolean isPaused) {
+        return router.setMovesPaused(isPaused);
+    }
+
     public String group(int partition) {
         return channel.names().group(partition, partition == Names.DIRECTORY ? 0 : count());
     }

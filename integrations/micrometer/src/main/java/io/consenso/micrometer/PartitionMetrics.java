@@ -67,6 +67,10 @@ public final class PartitionMetrics implements MeterBinder, AutoCloseable {
                 "partitions.leaderless",
                 "Partitions without a leader; NaN unless this node leads the directory",
                 all -> count(each -> each.leader().isEmpty()));
+        meters.own(
+                "partitions.underreplicated",
+                "Partitions that lack a copy; NaN unless this node leads the directory",
+                all -> count(each -> each.missingCopies() > 0));
         removals.add(meters::removeAll);
     }
 

@@ -142,6 +142,7 @@ class PartitionMetricsTest {
 
         b.process().crash();
         runUntil(() -> value(a, "partitions.leaderless") == 2 && value(a, "advice") == 1);
+        assertThat(value(a, "partitions.underreplicated")).isEqualTo(2);
         assertThat(get(a, "/ready")).startsWith("200 ready\n").contains("[b] do not report");
     }
 

@@ -55,6 +55,9 @@ public enum Format {
     /** The JSON of a state machine keeps an empty field that a default would replace, and the identity of a singleton. */
     LOSSLESS_JSON(5, options -> true),
 
+    /** The directory of partitions stores that moves are paused, which an older leader would ignore. */
+    PAUSED_MOVES(5, options -> true),
+
     /** A migration ends only when every member can use its result. */
     CHECKED_MIGRATIONS(5, options -> true),
     /** A member says in its frames that it cannot serve, if the receiver reports this version. */

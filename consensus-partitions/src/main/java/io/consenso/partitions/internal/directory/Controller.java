@@ -15,6 +15,7 @@ import io.consenso.partitions.proto.Assignment;
 import io.consenso.partitions.proto.Identity;
 import io.consenso.partitions.proto.Layout;
 import io.consenso.partitions.proto.NodeEntry;
+import io.consenso.partitions.proto.Pause;
 import io.consenso.partitions.proto.Picture;
 import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.Report;
@@ -22,6 +23,7 @@ import io.consenso.partitions.proto.Row;
 import io.consenso.partitions.proto.TableChange;
 import io.consenso.partitions.proto.TableHeader;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.Host;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,6 +71,7 @@ public final class Controller {
     /** Whether a change of this leader was applied, so that the table has all earlier ones. */
     private boolean isCurrent;
 
+    private Pause requestedPause = Pause.getDefaultInstance();
     private @Nullable Inputs decidedOn;
     private Optional<Plan> plan = Optional.empty();
     private Optional<Overview> overview = Optional.empty();
@@ -148,6 +151,21 @@ public final class Controller {
                 .map(versions::addTo);
     }
 
+    /** Logs the pause or its end soon, unless the request is outdated. Returns why it is refused. */
+    public Optional<String> onPauseRequest(Pause next) {
+        if (!Format.PAUSED_MOVES.isPartOf(replica.status().version())) {
+            return Optional.of(
+                    "pausing moves needs version 5 of the library; upgrade all nodes, and raise the version");
+        } else if (isNext(next)) {
+            requestedPause = next;
+        }
+        return Optional.empty();
+    }
+
+    private boolean isNext(Pause pause) {
+        return pause.getVersion() == machine.table().header().getPause().getVersion() + 1;
+    }
+
     /** Decides, if anything has changed. */
     public void tick() {
         versions.update(lists.get(), machine.table(), host.nanoTime());
@@ -155,6 +173,13 @@ public final class Controller {
             return;
         } else if (!isCurrent) {
             propose(TableChange.newBuilder().setVersion(machine.table().version()));
+            return;
+        } else if (isNext(requestedPause)) {
+            Table now = machine.table();
+            propose(TableChange.newBuilder()
+                    .setVersion(now.version())
+                    .setHeader(now.header().toBuilder().setPause(requestedPause)));
+            requestedPause = Pause.getDefaultInstance();
             return;
         }
         long nowNanos = host.nanoTime();

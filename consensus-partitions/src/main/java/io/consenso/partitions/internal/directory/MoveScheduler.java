@@ -135,7 +135,7 @@ final class MoveScheduler {
     }
 
     private Row step(Row row) {
-        Optional<List<String>> target = target(row);
+        Optional<List<String>> target = target(row).filter(known -> PausedMoves.allows(view, row, known));
         if (mayFound && row.getPartition() != Names.DIRECTORY && !reportIndex.hasGroup(row.getPartition())) {
             return target.map(founders -> withFounders(row, founders)).orElse(row);
         }

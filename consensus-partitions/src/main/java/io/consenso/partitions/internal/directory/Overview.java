@@ -35,12 +35,16 @@ final class Overview {
     private final Optional<Plan> plan;
     private final SortedMap<String, NodeEntry> nodes = new TreeMap<>();
     private final List<String> advice;
+    /** Apart from the other advice, because the placement can be settled during a pause. */
+    private final Optional<String> pauseAdvice;
+
     private @Nullable Picture picture;
 
     /** @param blocker why there is no plan */
     Overview(ClusterView view, Optional<Plan> plan, Optional<String> blocker) {
         this.view = view;
         this.plan = plan;
+        pauseAdvice = PausedMoves.advice(view);
         reportIndex = view.reportIndex();
         view.table().header().getNodesList().forEach(node -> nodes.put(node.getId(), node));
         advice = Stream.of(lost(), blocker.stream(), silent(), ofNodes(), halted(), stuck())
@@ -50,7 +54,7 @@ final class Overview {
     }
 
     List<String> advice() {
-        return advice;
+        return Stream.concat(pauseAdvice.stream(), advice.stream()).toList();
     }
 
     private Stream<Row> rows() {
@@ -210,7 +214,7 @@ final class Overview {
                 .setCopies(view.settings().copies());
         nodes.forEach((id, node) -> {
             positions.put(id, positions.size());
-            all.addNodes(Picture.PlacedNode.newBuilder().setEntry(node).setSilent(!reportIndex.answers(id)));
+            all.addNodes(placed(node));
         });
         Row directory = view.table().row(Names.DIRECTORY);
         rows().forEachOrdered(row -> all.addPartitions(placed(row, positions)));
@@ -219,8 +223,22 @@ final class Overview {
                         && advice.isEmpty()
                         && isSettled(directory)
                         && rows().allMatch(this::isSettled))
-                .addAllAdvice(advice)
+                .addAllAdvice(advice())
+                .setPause(view.table().header().getPause())
                 .build();
+    }
+
+    private Picture.PlacedNode.Builder placed(NodeEntry node) {
+        Picture.PlacedNode.Builder placed = Picture.PlacedNode.newBuilder().setEntry(node);
+        Reports.NodeReport report = reportIndex.nodes().get(node.getId());
+        if (report == null) {
+            return placed.setSilent(true);
+        } else if (report.state().hasFreeBytes()) {
+            placed.setFreeBytes(report.state().getFreeBytes());
+        }
+        return placed.setSizeBytes(report.holdings().getPartitionsList().stream()
+                .mapToLong(Holding::getSizeBytes)
+                .sum());
     }
 
     private Picture.PlacedPartition.Builder placed(Row row, Map<String, Integer> positions) {
@@ -232,6 +250,10 @@ final class Overview {
                 .addAllWanted(numbered.apply(row.getWantedList()))
                 .addAllTarget(numbered.apply(
                         plan.map(known -> known.target(row.getPartition())).orElse(row.getWantedList())));
+        reportIndex.of(row.getPartition()).values().stream()
+                .mapToLong(Holding::getSizeBytes)
+                .max()
+                .ifPresent(placed::setSizeBytes);
         reportIndex.leader(row).map(positions::get).ifPresent(placed::setLeader);
         return placed;
     }

@@ -11,6 +11,7 @@ import io.consenso.partitions.internal.directory.DirectoryMachine;
 import io.consenso.partitions.proto.Located;
 import io.consenso.partitions.proto.Lookup;
 import io.consenso.partitions.proto.Packet;
+import io.consenso.partitions.proto.PauseRequest;
 import io.consenso.partitions.proto.PlacementQuery;
 import io.consenso.partitions.proto.PlacementReply;
 
@@ -72,6 +73,30 @@ record Lookups(
                             Packet.newBuilder()
                                     .setPlacementQuery(query.toBuilder().setOrigin(from.value()))));
         }
+    }
+
+    /** Takes the request as the leader of the directory, or passes it on once. Only a refusal is answered. */
+    void onPauseRequest(PeerId from, PauseRequest request, boolean mayAdminister) {
+        PlacementQuery query = request.getQuery();
+        if (!mayAdminister) {
+            refuse(from, query, "this client has no certificate of an administrator");
+        } else if (link.controller().isPresent()) {
+            link.controller()
+                    .flatMap(controller -> controller.onPauseRequest(request.getNext()))
+                    .ifPresent(reason -> refuse(from, query, reason));
+        } else if (query.getOrigin().isEmpty()) {
+            PauseRequest.Builder passed =
+                    request.toBuilder().setQuery(query.toBuilder().setOrigin(from.value()));
+            link.leader()
+                    .ifPresent(
+                            leader -> channel.send(leader, Packet.newBuilder().setPauseRequest(passed)));
+        }
+    }
+
+    private void refuse(PeerId to, PlacementQuery query, String reason) {
+        PlacementReply.Builder reply =
+                PlacementReply.newBuilder().setId(query.getId()).setOrigin(query.getOrigin());
+        channel.send(to, Packet.newBuilder().setPlacementReply(reply.setRefusal(reason)));
     }
 
     /** Passes the leader's reply on to the process that has asked. */

@@ -218,6 +218,9 @@ public final class PartitionNode {
             lookups.onLookup(from, packet.getLookup());
         } else if (packet.hasPlacementQuery()) {
             lookups.onPlacementQuery(from, packet.getPlacementQuery());
+        } else if (packet.hasPauseRequest()) {
+            lookups.onPauseRequest(
+                    from, packet.getPauseRequest(), channel.transport().mayAdminister(from));
         }
     }
 
@@ -240,6 +243,8 @@ public final class PartitionNode {
                 }
             } else if (packet.hasPlacementReply()) {
                 router.onPacket(from, packet);
+            } else if (packet.hasPauseRequest()) {
+                lookups.onPauseRequest(from, packet.getPauseRequest(), true);
             } else {
                 onQuestion(from, packet);
             }

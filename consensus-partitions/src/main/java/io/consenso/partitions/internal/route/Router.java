@@ -119,7 +119,11 @@ public final class Router implements Channel.Handler {
     }
 
     public CompletableFuture<Picture> placement() {
-        return placements.begin();
+        return placements.begin(Optional.empty());
+    }
+
+    public CompletableFuture<Picture> setMovesPaused(boolean isPaused) {
+        return placements.begin(Optional.of(isPaused));
     }
 
     public synchronized void followNewHistories() {
