@@ -51,6 +51,7 @@ final class PartitionedNodes implements AutoCloseable {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     int copies = 3;
+    Duration interval = Duration.ofMillis(100);
     UnaryOperator<Transport> wrapper = transport -> transport;
     EngineFactory<?> engine = Raft.engine();
     final ReplicaOptions.Builder options = ReplicaOptions.builder();
@@ -131,7 +132,7 @@ final class PartitionedNodes implements AutoCloseable {
                         .stateMachine(partition -> new Lines())
                         .options(
                                 options.servesClients(true).requestTimeout(LONG).build())
-                        .autopilot(AutopilotOptions.defaults().withInterval(Duration.ofMillis(100)))
+                        .autopilot(AutopilotOptions.defaults().withInterval(interval))
                         .drainTimeout(Duration.ZERO)
                         .start(node, () -> wanted);
                 running.put(id, new Running(node, partitions));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.partitions.Placement;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
@@ -109,6 +110,7 @@ class RecoverPartitionsTest {
     void theMoreRecentOfTwoSurvivorsContinues(boolean isPaxos) throws IOException {
         nodes.engine = isPaxos ? Paxos.engine() : Raft.engine();
         nodes.copies = 5;
+        nodes.interval = AutopilotOptions.defaults().interval();
         nodes.found("a", "b", "c", "d", "e");
         nodes.stop("b");
         nodes.writeValues("a");
@@ -130,7 +132,7 @@ class RecoverPartitionsTest {
         nodes.want("a", "b", "c");
         nodes.start("a", "b");
         nodes.assertValues("b");
-        nodes.await(4, "status @a", "Partitions 0-3: missing copies: 2");
+        nodes.await(4, "status @a", "Partitions 0-3: missing copies: 1");
         nodes.found("a", "b", "c");
         nodes.assertValues("c");
     }

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -50,48 +52,57 @@ public final class CopyExchange {
     /** Returns the copies of all nodes. Throws {@link IllegalStateException} unless each has taken part in time. */
     public List<SurvivingCopy> exchange(List<SurvivingCopy> own, Duration timeout, Consumer<String> progress)
             throws InterruptedException {
-        long beganNanos = System.nanoTime();
         transport.subscribe(channel, this::onFrame);
         try {
-            int rounds = others.isEmpty() ? 0 : LAST_ROUNDS;
-            while (rounds > 0) {
-                List<PeerId> awaited =
-                        others.stream().filter(peer -> !hasConfirmed(peer)).toList();
-                if (awaited.isEmpty()) {
-                    rounds--;
-                } else if (System.nanoTime() - beganNanos > TimeUnit.NANOSECONDS.convert(timeout)) {
-                    throw new IllegalStateException(
-                            awaited + " have not taken part" + mismatch + ". Nothing has changed here."
-                                    + " Run the command on all surviving nodes at the same time, and check the addresses and TLS");
-                } else {
-                    progress.accept("waiting for the same command on " + awaited + mismatch);
-                }
-                others.forEach(peer -> send(peer, own));
-                Thread.sleep(RETRY_MILLIS);
+            Map<PeerId, Message> all = awaitAll(own, timeout, progress);
+            for (int round = 0; round < LAST_ROUNDS; round++) {
+                sendAndWait(own, all);
             }
+            return Stream.concat(own.stream(), all.values().stream().flatMap(message -> message.copies().stream()))
+                    .toList();
         } finally {
             transport.unsubscribe(channel);
         }
-        return Stream.concat(own.stream(), received.values().stream().flatMap(message -> message.copies().stream()))
-                .toList();
     }
 
-    private boolean hasConfirmed(PeerId peer) {
-        Message last = received.get(peer);
-        return last != null && last.heard().equals(run);
+    /** Until all have confirmed this run, a command that was started again replaces what it has said before. */
+    private Map<PeerId, Message> awaitAll(List<SurvivingCopy> own, Duration timeout, Consumer<String> progress)
+            throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        while (true) {
+            Map<PeerId, Message> known = new TreeMap<>(received);
+            Set<PeerId> awaited = new TreeSet<>(others);
+            known.forEach((peer, message) -> {
+                if (message.heard().equals(run)) {
+                    awaited.remove(peer);
+                }
+            });
+            if (awaited.isEmpty()) {
+                return known;
+            } else if (System.nanoTime() - beganNanos > TimeUnit.NANOSECONDS.convert(timeout)) {
+                throw new IllegalStateException(
+                        awaited + " have not taken part" + mismatch + ". Nothing has changed here."
+                                + " Run the command on all surviving nodes at the same time, and check the addresses and TLS");
+            }
+            progress.accept("waiting for the same command on " + awaited + mismatch);
+            sendAndWait(own, known);
+        }
     }
 
-    private void send(PeerId peer, List<SurvivingCopy> own) {
-        Message last = received.get(peer);
-        Message message = new Message(options, run, last == null ? "" : last.run(), own);
-        transport.send(channel, peer, Frame.of(Bytes.ofUtf8(JSON.toJson(message))));
+    private void sendAndWait(List<SurvivingCopy> own, Map<PeerId, Message> known) throws InterruptedException {
+        for (PeerId peer : others) {
+            Message last = known.get(peer);
+            Message message = new Message(options, run, last == null ? "" : last.run(), own);
+            transport.send(channel, peer, Frame.of(Bytes.ofUtf8(JSON.toJson(message))));
+        }
+        Thread.sleep(RETRY_MILLIS);
     }
 
     private void onFrame(PeerId from, Bytes frame) {
         Message message = JSON.fromJson(frame.toUtf8(), Message.class);
         if (!options.equals(message.options())) {
             mismatch = "; " + from + " has " + message.options() + ", but this node has " + options;
-        } else if (others.contains(from) && !hasConfirmed(from)) {
+        } else if (others.contains(from)) {
             received.put(from, message);
         }
     }
