@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Tells the runtime, the transport and the storage how much direct memory they may use. */
+/** Tells the runtime, the transport and the storage how much memory they may use. */
 @NullMarked
 package io.consenso.internal.memory;
 

@@ -30,7 +30,8 @@ import org.slf4j.Logger;
  * 4 MiB of the others. It reads everything only after a halt, after damage was found, or if {@code open} throws.
  *
  * <p>Files that RocksDB has replaced in a {@code RocksStateMachine} take space until the next snapshot. So the replica
- * takes a snapshot when they reach a sixteenth of the last one, and at least 16 MiB.
+ * takes a snapshot when they reach a sixteenth of the last one, and at least 16 MiB, or less if
+ * the volume has under 4 GiB free.
  */
 public final class FileCheck {
     private static final Logger LOG = ForeignText.logger(FileCheck.class);
@@ -41,6 +42,10 @@ public final class FileCheck {
     private static final long LARGE_INSPECTION_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long INSPECTION_NANOS_MAX = Duration.ofMinutes(10).toNanos();
     private static final long UNUSED_BYTES_MIN = 16 << 20;
+    private static final long SCARCE_UNUSED_BYTES_MIN = 256 << 10;
+
+    /** The free space must suffice if so many groups keep unused files. */
+    private static final int GROUPS = 256;
 
     private final DirectoryStore store;
     private final Host host;
@@ -97,9 +102,10 @@ public final class FileCheck {
         long start = host.nanoTime();
         List<ListedFile> files = listed();
         boolean isDamaged = store.damage().cause().isPresent();
-        boolean isLarge =
-                !isDamaged && files.stream().mapToLong(ListedFile::length).sum() >= UNUSED_BYTES_MIN;
-        boolean isWasteful = isLarge && keepsUnusedSpace(files);
+        long bytes =
+                isDamaged ? 0 : files.stream().mapToLong(ListedFile::length).sum();
+        boolean isLarge = bytes >= UNUSED_BYTES_MIN;
+        boolean isWasteful = bytes >= SCARCE_UNUSED_BYTES_MIN && bytes >= unusedBytesMin() && keepsUnusedSpace(files);
         if (isWasteful && files.equals(wasteful)) {
             inspectionNanos = replacing.isDone() ? 2 * inspectionNanos : inspectionNanos;
         } else {
@@ -146,7 +152,12 @@ public final class FileCheck {
                 unused += Files.notExists(live.directory().resolve(file.name())) ? file.length() : 0;
             }
         }
-        return unused >= Math.max(UNUSED_BYTES_MIN, shared / 16);
+        return unused >= Math.max(unusedBytesMin(), shared / 16);
+    }
+
+    private long unusedBytesMin() {
+        long share = store.files().disk().availableBytes() / GROUPS;
+        return Math.max(SCARCE_UNUSED_BYTES_MIN, Math.min(UNUSED_BYTES_MIN, share));
     }
 
     private List<ListedFile> listed() {

@@ -49,6 +49,9 @@ public final class ApplyLane {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.ApplyLane");
     private static final long SLICE_BYTES = 1 << 20;
 
+    /** After a start, all groups of a node read their logs at the same time. */
+    private static final long SLICES_OF_NODE_BYTES = 16 << 20;
+
     private final ReplicaContext context;
     private final ReplicationStyle replication;
     private final Holds holds;
@@ -178,9 +181,11 @@ public final class ApplyLane {
 
     /** Applies the next committed entries. Returns false if it has stopped before one of them. */
     private boolean applySlice() throws Exception {
+        long share =
+                SLICES_OF_NODE_BYTES / Math.max(1, context.node().awakeGroups().get());
         List<Entry> entries;
         try {
-            entries = tail.entries(position.index() + 1, committed + 1, SLICE_BYTES);
+            entries = tail.entries(position.index() + 1, committed + 1, Math.min(SLICE_BYTES, share));
         } catch (UncheckedIOException e) {
             onUnreadable.accept(e);
             return false;

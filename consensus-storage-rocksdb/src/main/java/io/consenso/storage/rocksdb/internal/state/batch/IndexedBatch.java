@@ -215,6 +215,7 @@ public final class IndexedBatch {
             save(written.get(i));
         }
         rollBack();
+        database.setBuffered(savedBytes);
         if (savedBytes >= database.bufferBytes() / (expectsMigration ? SMALL_BUFFER_DIVISOR : 1)) {
             write();
         }
@@ -248,6 +249,7 @@ public final class IndexedBatch {
     public void discard(String family) {
         BufferedRows buffered = saved.remove(family);
         savedBytes -= buffered == null ? 0 : buffered.heapBytes();
+        database.setBuffered(savedBytes);
     }
 
     /** Passes the saved writes to RocksDB. */

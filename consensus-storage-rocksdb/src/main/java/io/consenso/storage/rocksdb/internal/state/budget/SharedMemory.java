@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.budget;
 
+import io.consenso.internal.memory.SharedBytes;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
@@ -22,6 +23,7 @@ public final class SharedMemory {
     private final long bytes;
     private final long memtableBytesOfOne;
     private final MemtableLimit memtables;
+    private final SharedBytes buffers = new SharedBytes();
     private @Nullable Natives natives;
     private int users;
 
@@ -47,6 +49,11 @@ public final class SharedMemory {
     /** Returns the limit for the memtables of one database. */
     public long memtableBytesOfOne() {
         return memtableBytesOfOne;
+    }
+
+    /** Returns the count of the writes that wait in the heap. */
+    public SharedBytes buffers() {
+        return buffers;
     }
 
     public MemtableLimit memtables() {

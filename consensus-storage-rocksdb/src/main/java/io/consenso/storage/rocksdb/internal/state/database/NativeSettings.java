@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
+import io.consenso.internal.memory.SharedBytes;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
 import io.consenso.storage.rocksdb.internal.state.budget.MemtableLimit;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedFiles;
@@ -30,6 +31,7 @@ import org.rocksdb.InfoLogLevel;
 /** Creates the options of a {@link StateDatabase}, and owns their native objects. */
 final class NativeSettings implements AutoCloseable {
     private static final long MIB = 1L << 20;
+    private static final long BUFFER_STEP_BYTES = 4 << 10;
 
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
     private final Tuning tuning;
@@ -37,6 +39,7 @@ final class NativeSettings implements AutoCloseable {
     private final SharedMemory memory;
     private final SharedMemory.Natives shared;
     private final SharedFiles files;
+    private final SharedBytes.Account buffer;
     private final BloomFilter filter;
     private final PlainTables plainTables = new PlainTables();
     private int fileLimit;
@@ -51,6 +54,7 @@ final class NativeSettings implements AutoCloseable {
         OptionalLong ownBytes = tuning.ownMemoryBytes();
         memory = ownBytes.isPresent() ? ownMemory(ownBytes.getAsLong()) : budget.memory();
         shared = memory.acquire();
+        buffer = memory.buffers().open();
         filter = keep(new BloomFilter(10));
     }
 
@@ -84,7 +88,12 @@ final class NativeSettings implements AutoCloseable {
     }
 
     long bufferBytes() {
-        return memory.memtableBytesOfOne() / 8;
+        return Math.min(memory.memtableBytesOfOne() / 8, buffer.limit(memory.memtableBytesOfOne() / 2));
+    }
+
+    /** Counts in steps, so that most commands write nothing that the states share. */
+    void setBuffered(long bytes) {
+        buffer.set(bytes - bytes % BUFFER_STEP_BYTES);
     }
 
     /** Returns what limits the memtables, unless the application has set a limit in {@link #database}. */
@@ -196,6 +205,7 @@ final class NativeSettings implements AutoCloseable {
         while (!natives.isEmpty()) {
             natives.pop().close();
         }
+        buffer.close();
         memory.release();
     }
 }

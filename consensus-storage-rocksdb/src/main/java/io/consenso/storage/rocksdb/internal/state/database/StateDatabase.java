@@ -254,6 +254,11 @@ public final class StateDatabase {
         return options.bufferBytes();
     }
 
+    /** Records how many bytes of writes wait in the heap, which leaves less for the other states of the node. */
+    public void setBuffered(long bytes) {
+        options.setBuffered(bytes);
+    }
+
     /** Writes rows to a column family, and creates it if it is missing. */
     public void write(String family, List<Row> rows) {
         call(() -> {
