@@ -18,6 +18,7 @@ import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.Version;
 import io.consenso.internal.calls.CallbackExecutor;
+import io.consenso.internal.calls.ClientBudget;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.internal.calls.WaitedTime;
 import io.consenso.runtime.internal.feed.Subscriptions;
@@ -31,6 +32,7 @@ import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.ProtobufVersion;
 import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
@@ -104,20 +106,24 @@ public final class Client implements GroupCalls, AutoCloseable {
         timeoutNanos = nanosOf(options.requestTimeout());
         lane = host.lightLane(group + "-client");
         callbacks = new Callbacks("client of " + group, host, List.of(), CallbackExecutor.Policy.ORDER_UNTIL_DEADLINE);
+        ClientBudget budget = transport instanceof ClientBudget.Source shared
+                ? shared.budget()
+                : ClientBudget.of(MemoryBudget.of(Long.MAX_VALUE));
         submissions = new Submissions(
                 options,
+                budget.requests(),
                 transport.frameBytesMax() - REQUEST_OVERHEAD_BYTES,
                 host,
                 lane,
                 callbacks,
                 this::beginSubmitted);
-        completions = new Completions(group + "-client", host, callbacks, submissions);
+        completions = new Completions(group + "-client", host, callbacks, submissions, budget.replyBytes());
         RandomGenerator random = host.random();
         routes = new Routes(transport, group, refusals, lane, random.nextLong());
         commands = new Commands(routes, completions, options, random);
         calls = new Calls(routes);
         feed = new FeedCalls(this, options.requestTimeout());
-        subscriptions = new Subscriptions("client of " + group, host, feed);
+        subscriptions = new Subscriptions("client of " + group, host, feed, budget.pagesAhead());
     }
 
     /**

@@ -11,6 +11,7 @@ import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Surroundings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +34,11 @@ final class Completions {
     private final List<Request<?>> finished = new ArrayList<>();
     private final List<Request<?>> finishedOfLibrary = new ArrayList<>();
 
-    Completions(String name, Host host, Callbacks callbacks, Submissions submissions) {
+    Completions(String name, Host host, Callbacks callbacks, Submissions submissions, AtomicLong sharedBytes) {
         this.callbacks = callbacks;
         this.submissions = submissions;
         libraryLane = host.lane(name + "-library");
-        memory = new WaitingReplies(MemoryBudget.defaultBytes());
+        memory = new WaitingReplies(MemoryBudget.defaultBytes(), sharedBytes);
         callbacks.executor().batchWith(submissions);
     }
 

@@ -8,6 +8,7 @@ import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.VirtualCallers;
 import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ final class Submissions implements CallbackExecutor.Batch {
     /** Enough for a coordination client to acquire and release. */
     private static final int LIBRARY_RESERVE = 8;
 
+    /** What the budget counts for a request besides its bytes. */
+    private static final int REQUEST_COST_BYTES = 192;
+
     private final ClientOptions options;
     private final int requestBytesMax;
     private final Host host;
@@ -28,6 +32,7 @@ final class Submissions implements CallbackExecutor.Batch {
     private final Runnable begin;
 
     // Guarded by this.
+    private final MemoryBudget.Account memory;
     private final RenewalReserve renewals = new RenewalReserve();
     private List<Request<?>> waiting = new ArrayList<>();
     private int pending;
@@ -42,6 +47,7 @@ final class Submissions implements CallbackExecutor.Batch {
     /** @param begin calls {@link #take} on the lane */
     Submissions(
             ClientOptions options,
+            MemoryBudget budget,
             int requestBytesMax,
             Host host,
             Host.Lane lane,
@@ -52,6 +58,7 @@ final class Submissions implements CallbackExecutor.Batch {
         this.host = host;
         this.lane = lane;
         this.begin = begin;
+        memory = budget.open(MemoryBudget.Use.LOCAL_REQUESTS);
         virtualCallers = new VirtualCallers(
                 host, lane, callbacks, options.pendingMax(), options.pendingBytesMax(), Runnable::run);
     }
@@ -83,7 +90,7 @@ final class Submissions implements CallbackExecutor.Batch {
     private void admit(Request<?> request) {
         boolean mustWake;
         synchronized (this) {
-            requireRoom(request);
+            takeRoom(request);
             waiting.add(request);
             if (!request.isReleased) {
                 request.holdsPlace = true;
@@ -99,15 +106,23 @@ final class Submissions implements CallbackExecutor.Batch {
         }
     }
 
-    private void requireRoom(Request<?> request) {
+    private void takeRoom(Request<?> request) {
         boolean isFull = pending >= options.pendingMax()
                 || (pending > 0 && pendingBytes + request.bytes > options.pendingBytesMax());
         if (isClosed) {
             throw closed();
-        } else if (isFull && !request.isReleased && !tryReserve(request)) {
+        } else if (request.isReleased || (!isFull && memory.tryAcquire(cost(request)))) {
+            return;
+        } else if (!tryReserve(request)) {
             throw new ConsensusException.Overloaded(
-                    pending + " requests of " + pendingBytes + " bytes are unanswered in this client");
+                    pending + " requests of " + pendingBytes + " bytes are unanswered in this client"
+                            + (isFull ? "" : ", and the memory budget that all partitions share has no room for more"));
         }
+        memory.acquire(cost(request));
+    }
+
+    private static long cost(Request<?> request) {
+        return (long) request.bytes + REQUEST_COST_BYTES;
     }
 
     /** Replies that wait behind a callback keep their places. They must not stop the coordination client. */
@@ -171,6 +186,7 @@ final class Submissions implements CallbackExecutor.Batch {
             pending--;
             pendingOfLibrary -= request.isOfLibrary ? 1 : 0;
             pendingBytes -= request.bytes;
+            memory.release(cost(request));
         }
     }
 

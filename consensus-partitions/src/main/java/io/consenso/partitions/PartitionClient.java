@@ -58,7 +58,10 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
         return open(transport, name, ClientOptions.defaults());
     }
 
-    /** Returns a client with these limits, which hold for each partition. */
+    /**
+     * Returns a client with these limits, which hold for each partition. The requests to all partitions together get a
+     * sixth of the heap, or twice {@code pendingBytesMax} if that is more.
+     */
     public static PartitionClient open(Transport transport, String name, ClientOptions options) {
         return open(transport, name, options, Host.system());
     }

@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Counts the bytes of the replies that wait for the callbacks of one remote client or {@code Coordination}. Each of them has
- * its own limit, whatever the others hold. A replica counts its replies in the memory budget of its node instead, which
+ * its own limit, whatever the others hold, except that the clients of partitions share one.
+ * A replica counts its replies in the memory budget of its node instead, which
  * the application sets. Thread-safe, and counts without a lock.
  */
 public final class WaitingReplies {
@@ -16,21 +17,33 @@ public final class WaitingReplies {
 
     public static final String REMEDY = "move their work to an executor of your own";
 
+    private static final int GUARANTEED_DIVISOR = 1_024;
+
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong sharedBytes;
     private final long bytesMax;
 
     public WaitingReplies(long bytesMax) {
+        this(bytesMax, new AtomicLong());
+    }
+
+    /** Creates a count that shares its limit with all others that add to {@code sharedBytes}. */
+    public WaitingReplies(long bytesMax, AtomicLong sharedBytes) {
+        this.sharedBytes = sharedBytes;
         this.bytesMax = bytesMax;
     }
 
     /** Returns whether one more reply, of any size, may wait in place of this many counted bytes. */
     public boolean hasRoom(int replacedBytes) {
-        return bytes.get() - replacedBytes < bytesMax;
+        // Slow callbacks of one partition must not cost the others their replies.
+        return sharedBytes.get() - replacedBytes < bytesMax
+                || bytes.get() - replacedBytes < bytesMax / GUARANTEED_DIVISOR;
     }
 
     /** Counts these bytes, or releases them if the number is negative. */
     public void add(long change) {
         bytes.addAndGet(change);
+        sharedBytes.addAndGet(change);
     }
 
     public long bytes() {

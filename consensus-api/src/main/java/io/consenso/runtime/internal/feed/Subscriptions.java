@@ -29,7 +29,7 @@ public final class Subscriptions {
     private final String name;
     private final Host host;
     private final Source source;
-    private final Semaphore aheadPermits = new Semaphore(AHEAD_MAX);
+    private final Semaphore aheadPermits;
 
     // Guarded by this.
     private final Set<FeedSubscription> open = new LinkedHashSet<>();
@@ -49,6 +49,11 @@ public final class Subscriptions {
     }
 
     public Subscriptions(String name, Host host, Source source) {
+        this(name, host, source, new Semaphore(AHEAD_MAX));
+    }
+
+    public Subscriptions(String name, Host host, Source source, Semaphore aheadPermits) {
+        this.aheadPermits = aheadPermits;
         this.name = name;
         this.host = host;
         this.source = source;

@@ -98,7 +98,8 @@ public final class PartitionNode {
                         options.pendingCommandsMax(),
                         options.pendingBytesMax()),
                 settings.count(),
-                new Own());
+                new Own(),
+                node.budget());
     }
 
     public static PartitionNode start(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)

@@ -7,13 +7,15 @@ import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.internal.advice.Silence;
+import io.consenso.internal.calls.ClientBudget;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Host;
 import java.util.Set;
 
 /** Shows the {@link Client} of a partition only the nodes that probably hold it, and lets it reach this process. */
-final class HolderTransport extends ForwardingTransport implements Silence.Explained {
+final class HolderTransport extends ForwardingTransport implements Silence.Explained, ClientBudget.Source {
+    private final ClientBudget budget;
     private final String group;
     private final Locator.Search search;
     private final OwnReplicas own;
@@ -21,13 +23,25 @@ final class HolderTransport extends ForwardingTransport implements Silence.Expla
     private final Host.Lane replies;
 
     /** @param replies carries the frames of the replica in this process to the client */
-    HolderTransport(Channel channel, String group, Locator.Search search, OwnReplicas own, Host.Lane replies) {
+    HolderTransport(
+            Channel channel,
+            String group,
+            Locator.Search search,
+            OwnReplicas own,
+            Host.Lane replies,
+            ClientBudget budget) {
         super(channel.transport());
         this.channel = channel;
         this.group = group;
         this.search = search;
         this.own = own;
         this.replies = replies;
+        this.budget = budget;
+    }
+
+    @Override
+    public ClientBudget budget() {
+        return budget;
     }
 
     /** A client asks for its peers whenever it looks for the leader. */

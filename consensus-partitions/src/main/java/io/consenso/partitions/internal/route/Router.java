@@ -16,6 +16,7 @@ import io.consenso.client.ClientOptions;
 import io.consenso.internal.calls.BlockedCallbacks;
 import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.CallbackExecutor;
+import io.consenso.internal.calls.ClientBudget;
 import io.consenso.internal.calls.WaitedTime;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
@@ -24,6 +25,7 @@ import io.consenso.partitions.proto.Packet;
 import io.consenso.partitions.proto.Picture;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.Comparator;
@@ -53,6 +55,7 @@ public final class Router implements Channel.Handler {
     private final Host host;
     private final ClientOptions options;
     private final OwnReplicas own;
+    private final ClientBudget budget;
     private final Surroundings surroundings = Surroundings.capture();
     private final CallbackExecutor callbacks;
     private final Host.Lane replies;
@@ -67,8 +70,18 @@ public final class Router implements Channel.Handler {
     /** Guarded by this. */
     private boolean followsNewHistories;
 
-    /** @param count the number of partitions, or 0 if a node must tell it */
+    /** Creates the router of a process without a node. */
     public Router(Channel channel, Host host, ClientOptions options, int count, OwnReplicas own) {
+        this(channel, host, options, count, own, budgetWithoutNode(options));
+    }
+
+    /**
+     * Creates a router whose requests draw from this budget.
+     *
+     * @param count the number of partitions, or 0 if a node must tell it
+     */
+    public Router(Channel channel, Host host, ClientOptions options, int count, OwnReplicas own, MemoryBudget memory) {
+        budget = ClientBudget.of(memory);
         this.channel = channel;
         this.host = host;
         this.options = options;
@@ -82,6 +95,11 @@ public final class Router implements Channel.Handler {
         locator = new Locator(channel, host);
         layout = new AwaitedLayout(count, channel, locator, host, options, this::complete);
         placements = new PlacementQueries(channel, locator, host, options.requestTimeout(), this::complete);
+    }
+
+    /** Requests get a quarter of this budget: a sixth of the heap, or twice what the options allow one partition. */
+    private static MemoryBudget budgetWithoutNode(ClientOptions options) {
+        return MemoryBudget.of((long) Math.max(2.0 * MemoryBudget.defaultBytes(), 8.0 * options.pendingBytesMax()));
     }
 
     /** Completes a future of the application. A callback that blocks does not keep the others beyond their deadlines. */
@@ -196,7 +214,10 @@ public final class Router implements Channel.Handler {
         return clients.computeIfAbsent(partition, first -> {
             String group = channel.names().group(partition, layout.count());
             Client client = Client.open(
-                    new HolderTransport(channel, group, locator.search(partition), own, replies), group, options, host);
+                    new HolderTransport(channel, group, locator.search(partition), own, replies, budget),
+                    group,
+                    options,
+                    host);
             return followsNewHistories ? client.followNewHistories() : client;
         });
     }
