@@ -550,6 +550,9 @@ public final class ReplicaOptions {
          * Sets how many bytes of the most recent events this replica keeps for subscribers, in the heap and in each
          * snapshot. At most 1 GiB. Default: 16 MiB. A {@code RocksStateMachine} keeps at most 4 MiB there, and older events on
          * disk; see {@link #feedRetentionBytes}.
+         *
+         * <p>The feeds of a node share its heap, and keep the events that do not fit in files. On a small volume, the
+         * default lets a replica drop such events early, unless a named consumer needs them.
          */
         public Builder feedBytesMax(long bytes) {
             feedBytesMax = OptionalLong.of(bytes);
@@ -570,8 +573,8 @@ public final class ReplicaOptions {
          * each snapshot and backup. If only {@link #feedRetention} is set, there is no limit.
          *
          * <p>If neither is set, the limit is {@link #feedBytesMax} if that is set, but at least 16 MiB. Otherwise it is 1 GiB,
-         * or less on a small volume: beyond 16 MiB, events take at most a quarter of the space that would be free without
-         * them. These defaults never shrink a feed that a start finds in the snapshot.
+         * or less on a small volume: beyond 16 MiB, the feeds of a node share a quarter of the space that would be free
+         * without them. These defaults never shrink a feed that a start finds in the snapshot.
          */
         public Builder feedRetentionBytes(long bytes) {
             feedRetentionBytes = OptionalLong.of(bytes);

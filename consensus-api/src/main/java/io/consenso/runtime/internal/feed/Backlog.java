@@ -43,6 +43,12 @@ final class Backlog {
         holder = slowest;
     }
 
+    /** Returns whether a consumer has not handled all events before this place. */
+    boolean needs(Place end) {
+        Holder slowest = holder;
+        return slowest != null && slowest.handled().isBefore(end);
+    }
+
     /**
      * Returns whether the events before this place, which have passed the retention, may be dropped. Apply lane.
      *

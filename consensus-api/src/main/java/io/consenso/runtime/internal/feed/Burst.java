@@ -11,28 +11,34 @@ import java.time.Duration;
  */
 final class Burst {
     private static final long IDLE_NANOS = Duration.ofMinutes(5).toNanos();
-    private static final int LATER_FACTOR = 16;
+    static final int LATER_FACTOR = 16;
     private static final long LATER_BYTES_MAX = 1 << 30;
 
     private final Host host;
     private final Host.Lane lane;
-    private final long laterBytes;
+
     private final Runnable onEnd;
 
     /** The largest publication, or 0 if there is no burst. Written under the lock. */
     private volatile long largestBytes;
 
+    private volatile long laterBytes;
     private volatile long usedAtNanos;
 
-    Burst(Host host, Host.Lane lane, long heapBytesMax, Runnable onEnd) {
+    Burst(Host host, Host.Lane lane, Runnable onEnd) {
         this.host = host;
         this.lane = lane;
-        laterBytes = Math.min(LATER_BYTES_MAX, LATER_FACTOR * heapBytesMax);
+
         this.onEnd = onEnd;
     }
 
-    /** Begins or continues a burst, because events of this size wait to be published. */
-    void reach(long bytes) {
+    /**
+     * Begins or continues a burst, because events of this size wait to be published.
+     *
+     * @param followingBytes how much may follow while they are read
+     */
+    void reach(long bytes, long followingBytes) {
+        laterBytes = Math.min(LATER_BYTES_MAX, followingBytes);
         boolean begins;
         synchronized (this) {
             usedAtNanos = host.nanoTime();

@@ -3,25 +3,36 @@
 package io.consenso.runtime.internal.feed;
 
 import io.consenso.Bytes;
+import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.disk.ReservedRows;
+import io.consenso.internal.memory.SharedBytes;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.FeedBudget;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.Host;
+import java.io.IOError;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Decides which events a replica keeps, and where. The newest are in the heap. Older ones go to the disk of the state, or
  * else are dropped, except during a {@link Burst}. The lock is never held while a disk works. Apply lane only, unless a method
  * says otherwise.
+ *
+ * <p>The feeds of a node share its heap. That decides only where events are: those without room go to the disk of the
+ * state earlier, or are spilled to an {@link Overflow}.
  */
 final class EventStore {
+    private static final Logger LOG = ForeignText.logger(Feed.class);
+
     /** With a disk, the heap only serves the readers that keep up. */
     private static final long CACHE_BYTES_MAX = 4 << 20;
 
@@ -33,6 +44,9 @@ final class EventStore {
     private final Overflow.FileSource files;
     private final Burst burst;
     private final Backlog backlog;
+    private final SharedBytes.Account heap;
+    private final long poolBytes;
+    private boolean isSpillFailing;
     private long unpublishedBytes;
     private long publishedIndex;
 
@@ -44,6 +58,9 @@ final class EventStore {
     private final KeptEvents kept;
     private @Nullable DiskEvents disk;
     private volatile @Nullable Overflow overflow;
+
+    /** Whether the overflow has events within {@code feedBytesMax}, and so must outlast a burst. */
+    private volatile boolean isSpilling;
 
     /**
      * What a reader finds at a place.
@@ -59,6 +76,7 @@ final class EventStore {
             String name,
             ReplicaOptions options,
             RetentionBytes retention,
+            FeedBudget budget,
             Host host,
             Host.Lane lane,
             BooleanSupplier hasReaders,
@@ -69,9 +87,12 @@ final class EventStore {
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
         this.files = files;
-        burst = new Burst(host, lane, heapBytesMax, this::dropUnusedOverflow);
+        burst = new Burst(host, lane, this::dropUnusedOverflow);
         backlog = new Backlog(name, host, options.consumerBacklogBytesMax());
         kept = new KeptEvents(heapBytesMax);
+        heap = budget.heap().open();
+        // A feed that is alone never spills.
+        poolBytes = Math.max(budget.heapBytes(), 2 * heapBytesMax);
     }
 
     /** Returns the length of the events. */
@@ -86,22 +107,80 @@ final class EventStore {
             }
         }
         unpublishedBytes += kept.bytes() - before;
-        long bytesMax = disk == null ? heapBytesMax : retention.limit(disk.bytes());
+        long bytesMax = disk == null ? Math.min(heapBytesMax, spilledLimit()) : retention.limit(disk.bytes());
         if (unpublishedBytes > bytesMax / 2 && hasReaders.getAsBoolean()) {
-            burst.reach(unpublishedBytes);
+            burst.reach(unpublishedBytes, retention.isScarce() ? bytesMax : Burst.LATER_FACTOR * heapBytesMax);
         }
         evict();
+        dropSpilled(spilledLimit());
         return length;
     }
 
-    private void evict() {
-        while (kept.exceeds(disk == null ? heapBytesMax : Math.min(heapBytesMax, CACHE_BYTES_MAX))) {
-            OlderEvents older = disk != null ? disk : overflowIfWanted();
-            // First, so that a reader always finds the events in one of the two.
-            if (older != null) {
-                older.append(Objects.requireNonNull(kept.oldest()));
+    /** Moves or drops the events for which the heap has no room. */
+    void evict() {
+        long ownMax = disk == null ? heapBytesMax : Math.min(heapBytesMax, CACHE_BYTES_MAX);
+        while (kept.exceeds(ownMax)) {
+            moveOldest(disk != null ? disk : overflowIfWanted());
+        }
+        long share = heap.limit(poolBytes);
+        while (kept.bytes() > share) {
+            if (disk != null) {
+                moveOldest(disk);
+            } else if (!trySpillOldest()) {
+                break;
             }
+        }
+        heap.set(kept.bytes());
+    }
+
+    private void moveOldest(@Nullable OlderEvents older) {
+        // First, so that a reader always finds the events in one of the two.
+        if (older != null) {
+            older.append(Objects.requireNonNull(kept.oldest()));
+        }
+        removeOldest();
+    }
+
+    private boolean trySpillOldest() {
+        isSpilling = true;
+        dropOverflowIf(
+                () -> Optional.ofNullable(overflow).filter(Overflow::isClosed).isPresent());
+        try {
+            openOverflow().spill(Objects.requireNonNull(kept.oldest()), Math.min(heapBytesMax, spilledLimit()));
             removeOldest();
+            isSpillFailing = false;
+        } catch (IOException e) {
+            if (!isSpillFailing) {
+                LOG.warn(
+                        "{}: events stay in the heap, which may run out, because a temporary file has failed; free some"
+                                + " space on the disk of the storage",
+                        name,
+                        e);
+            }
+            isSpillFailing = true;
+        }
+        return !isSpillFailing;
+    }
+
+    private @Nullable Overflow spilled() {
+        return isSpilling ? overflow : null;
+    }
+
+    /** Returns how many spilled bytes the volume has room for. */
+    private long spilledLimit() {
+        Overflow older = spilled();
+        return disk != null ? Long.MAX_VALUE : retention.spilledLimit(older == null ? 0 : older.writtenBytes());
+    }
+
+    /** Drops the spilled events beyond {@code feedBytesMax}, and those beyond this size that no consumer needs. */
+    private void dropSpilled(long fittingBytes) {
+        Overflow older = spilled();
+        if (older != null) {
+            long extraBytes = burst.extraBytes();
+            older.dropWhile((end, laterBytes) -> laterBytes - extraBytes >= heapBytesMax - kept.bytes()
+                    || (laterBytes - extraBytes >= fittingBytes
+                            && end.index() <= publishedIndex
+                            && !backlog.needs(end)));
         }
     }
 
@@ -109,27 +188,41 @@ final class EventStore {
         kept.removeOldest();
     }
 
+    /** Call it when the heap has all of {@code feedBytesMax}, so that only a burst needs older events. */
     private @Nullable Overflow overflowIfWanted() {
+        isSpilling = false;
         if (burst.extraBytes() == 0) {
             dropOverflow();
             return null;
         }
-        synchronized (this) {
-            if (overflow == null) {
-                overflow = new Overflow(name, burst::extraBytes, files);
-            }
-            return overflow;
+        return openOverflow();
+    }
+
+    private synchronized Overflow openOverflow() {
+        if (overflow == null) {
+            overflow = new Overflow(name, burst::extraBytes, files);
         }
+        return overflow;
     }
 
     /** Any thread. */
-    void dropOverflow() {
+    void close() {
+        dropOverflow();
+        heap.close();
+        retention.close();
+    }
+
+    private void dropOverflow() {
         dropOverflowIf(() -> true);
     }
 
     /** Any thread. The next burst may have begun since the last one ended. */
     private void dropUnusedOverflow() {
-        dropOverflowIf(() -> burst.extraBytes() == 0);
+        dropOverflowIf(() -> burst.extraBytes() == 0 && !isSpilling);
+        Overflow older = spilled();
+        if (older != null) {
+            older.dropWhile((end, laterBytes) -> laterBytes - burst.extraBytes() >= heapBytesMax);
+        }
     }
 
     private void dropOverflowIf(BooleanSupplier condition) {
@@ -149,11 +242,15 @@ final class EventStore {
     void published(long index) {
         publishedIndex = index;
         unpublishedBytes = 0;
-        long keptBytes = kept.bytes() + (disk == null ? 0 : disk.bytes());
+        Overflow older = spilled();
+        long keptBytes = kept.bytes() + (disk != null ? disk.bytes() : older != null ? older.writtenBytes() : 0);
         // Most groups have no events, and so write nothing here.
         if (keptBytes != 0 || bytes != 0) {
             bytes = keptBytes;
-            oldestMillis = Math.min(kept.oldestMillis(), disk == null ? Long.MAX_VALUE : disk.oldestMillis());
+            long olderMillis =
+                    disk != null ? disk.oldestMillis() : older != null ? older.oldestMillis() : Long.MAX_VALUE;
+            oldestMillis = Math.min(kept.oldestMillis(), olderMillis);
+            heap.set(kept.bytes());
         }
     }
 
@@ -164,19 +261,26 @@ final class EventStore {
 
     /** Keeps the older events in these rows, until a snapshot is restored. */
     void moveTo(ReservedRows rows) {
-        dropOverflow();
-        synchronized (this) {
-            if (disk == null) {
-                disk = new DiskEvents(rows, StoredFeed.getDefaultInstance(), retentionMillis);
+        if (disk == null) {
+            var moved = new DiskEvents(rows, StoredFeed.getDefaultInstance(), retentionMillis);
+            try (CapturedEvents events = captureSpilled()) {
+                events.appendTo(moved);
+            } catch (IOException e) {
+                throw new IOError(e);
+            }
+            synchronized (this) {
+                disk = moved;
             }
         }
+        dropOverflow();
         evict();
     }
 
-    /** Drops the events of a feed on disk that have passed the retention at this log time. */
+    /** Drops the events outside the heap that have passed the retention at this log time. */
     void dropExpired(long logMillis) {
         DiskEvents older = disk;
         if (older == null) {
+            dropSpilled(spilledLimit());
             return;
         }
         long retentionBytes = retention.limit(older.bytes());
@@ -236,16 +340,37 @@ final class EventStore {
         return stored;
     }
 
-    /** @param rows given if the feed is on disk. The heap then shrinks only in {@link #moveTo} */
+    CapturedEvents captureSpilled() {
+        Overflow older = spilled();
+        return older == null ? CapturedEvents.NONE : older.capture(heapBytesMax - kept.bytes());
+    }
+
+    /**
+     * Replaces the events. Call {@link #evict} when the state is restored.
+     *
+     * @param rows given if the feed is on disk
+     */
     void restore(SnapshotHeader header, long index, @Nullable ReservedRows rows) {
-        dropOverflow();
+        Overflow replaced;
+        // In one step, or a reader of spilled events would find them lost.
         synchronized (this) {
             kept.restore(header, index);
             disk = rows == null ? null : new DiskEvents(rows, header.getFeed(), retentionMillis);
             retention.restored(disk == null ? 0 : disk.bytesAfterOldestRun() + 1);
-            while (rows == null && kept.exceeds(heapBytesMax)) {
-                kept.removeOldest();
-            }
+            replaced = overflow;
+            overflow = null;
         }
+        if (replaced != null) {
+            replaced.close();
+        }
+    }
+
+    /** Adds a segment that the restored header has left out. */
+    void restoreSegment(SnapshotHeader header, int number, Bytes events) {
+        synchronized (this) {
+            kept.restoreSegment(header, number, events);
+        }
+        evict();
+        dropSpilled(Long.MAX_VALUE);
     }
 }

@@ -71,9 +71,17 @@ public final class Feed {
         var retention = new RetentionBytes(
                 context.options(),
                 context.implied().defaultRetentionBytes(),
-                () -> context.storage().stateDisk().availableBytes());
+                () -> context.storage().stateDisk().availableBytes(),
+                context.node().feeds().disk().open());
         store = new EventStore(
-                context.name(), context.options(), retention, context.host(), lane, this::hasReaders, files);
+                context.name(),
+                context.options(),
+                retention,
+                context.node().feeds(),
+                context.host(),
+                lane,
+                this::hasReaders,
+                files);
         ancestors = new Ancestors(context.identity());
         pace = new ReadPace(context.host()::nanoTime);
         reads = new OlderReads(context, store, pace, lane, fault);
@@ -114,6 +122,10 @@ public final class Feed {
     /** Keeps the older events in these rows, until a snapshot is restored. Apply lane. */
     public void moveTo(ReservedRows rows) {
         store.moveTo(rows);
+    }
+
+    EventStore store() {
+        return store;
     }
 
     Backlog backlog() {
@@ -159,6 +171,11 @@ public final class Feed {
         StoredFeed.Builder stored = store.capture();
         ancestors.capture(stored);
         return stored.build();
+    }
+
+    /** Returns the events that precede those of {@link #capture} in a snapshot. Apply lane. */
+    public CapturedEvents captureSpilled() {
+        return store.captureSpilled();
     }
 
     /**
@@ -380,6 +397,6 @@ public final class Feed {
     public void close() {
         lane.close();
         reads.close();
-        store.dropOverflow();
+        store.close();
     }
 }

@@ -135,16 +135,22 @@ final class KeptEvents {
         boolean isImported =
                 index == 1 && header.toBuilder().clearVersion().build().equals(SnapshotHeader.getDefaultInstance());
         keptFrom = header.hasFeed() ? Place.ofStored(feed.getKeptFrom()) : Place.after(isImported ? 0 : index);
-        boolean hasTimes = feed.getSegmentMillisCount() == 2 * feed.getSegmentsCount();
         for (int i = 0; i < feed.getSegmentsCount(); i++) {
-            long firstMillis = hasTimes ? feed.getSegmentMillis(2 * i) : header.getTimeMillis();
-            long lastMillis = hasTimes ? feed.getSegmentMillis(2 * i + 1) : header.getTimeMillis();
-            for (var reader = new EventReader(Bytes.wrap(feed.getSegments(i).toByteArray())); reader.hasNext(); ) {
-                reader.next();
-                add(reader.index(), reader.after().ordinal() - 1, reader.value(), lastMillis);
-                Segment last = segments.getLast();
-                last.firstMillis = Math.min(last.firstMillis, firstMillis);
-            }
+            restoreSegment(header, i, Bytes.wrap(feed.getSegments(i).toByteArray()));
+        }
+    }
+
+    /** Adds the segment with this number in a snapshot. */
+    void restoreSegment(SnapshotHeader header, int number, Bytes events) {
+        StoredFeed feed = header.getFeed();
+        boolean hasTimes = feed.getSegmentMillisCount() > 2 * number + 1;
+        long firstMillis = hasTimes ? feed.getSegmentMillis(2 * number) : header.getTimeMillis();
+        long lastMillis = hasTimes ? feed.getSegmentMillis(2 * number + 1) : header.getTimeMillis();
+        for (var reader = new EventReader(events); reader.hasNext(); ) {
+            reader.next();
+            add(reader.index(), reader.after().ordinal() - 1, reader.value(), lastMillis);
+            Segment last = segments.getLast();
+            last.firstMillis = Math.min(last.firstMillis, firstMillis);
         }
     }
 }

@@ -34,7 +34,7 @@ final class OlderReads {
         this.store = store;
         this.pace = pace;
         this.fault = fault;
-        ahead = new PagesAhead(context.host(), timers);
+        ahead = new PagesAhead(context.host(), timers, context.node().feeds().pagesAhead());
     }
 
     /** Removes and returns the events that were read ahead for a page at this place, or returns null. */
@@ -114,6 +114,7 @@ final class OlderReads {
     }
 
     void close() {
+        ahead.close();
         Host.Lane lane;
         synchronized (this) {
             isClosed = true;

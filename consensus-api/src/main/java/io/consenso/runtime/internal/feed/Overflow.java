@@ -2,48 +2,56 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.feed;
 
-import io.consenso.Bytes;
 import io.consenso.ForeignText;
-import io.consenso.internal.memory.DirectMemory;
-import java.io.EOFException;
+import io.consenso.runtime.internal.feed.EventFile.Chunk;
+import java.io.IOError;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the events of a {@link Burst} for a state in the heap, in temporary files. They are in no snapshot. If a file fails,
- * all of them are lost, and their readers are told so. Thread-safe.
+ * Keeps the older events of a state in the heap in temporary files, for one of two reasons.
+ *
+ * <ul>
+ *   <li>Events are <em>spilled</em> if they are within {@code feedBytesMax}, but the node has no heap for them. Snapshots
+ *       include them. If they cannot be read, the replica halts, and its next start rebuilds them.
+ *   <li>The events of a {@link Burst} are in no snapshot. If a file fails, they are lost, and their readers are told so.
+ * </ul>
+ *
+ * <p>Thread-safe, with one writer at a time. Creates a file without the lock, because that may wait for a sync.
  */
 final class Overflow implements OlderEvents {
     private static final Logger LOG = ForeignText.logger(Feed.class);
-    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 128 << 10;
+    private static final int UNWRITTEN_BYTES_MAX = 256 << 10;
     private static final long FILE_BYTES_MIN = 16 << 20;
 
     private final String name;
     private final LongSupplier bytesMax;
     private final FileSource source;
+
+    // Written under the lock.
     private volatile @Nullable Place keptFrom;
+    private volatile long writtenBytes;
+    private volatile long oldestMillis = Long.MAX_VALUE;
+    private volatile boolean isClosed;
 
     // Guarded by this.
     private final TreeMap<Place, Chunk> chunksByEnd =
             new TreeMap<>(Comparator.comparingLong(Place::index).thenComparingInt(Place::ordinal));
-    private final ArrayDeque<FileChannel> files = new ArrayDeque<>();
     private final ArrayDeque<EventBlock> unwritten = new ArrayDeque<>();
     private int unwrittenBytes;
-    private long writtenBytes;
-    private long fileBytes;
-    private long fileBytesMax;
-    private boolean isClosed;
-
-    private record Chunk(FileChannel file, long offset, int length) {}
+    private @Nullable EventFile file;
+    private boolean hasSpilled;
 
     /** Creates files that are deleted when they are closed. */
     interface FileSource {
@@ -51,93 +59,159 @@ final class Overflow implements OlderEvents {
         FileChannel create(long bytes) throws IOException;
     }
 
-    /** @param bytesMax how much of the newest events must stay */
+    /** @param bytesMax how much of the newest events of a burst must stay */
     Overflow(String name, LongSupplier bytesMax, FileSource source) {
         this.source = source;
         this.name = name;
         this.bytesMax = bytesMax;
     }
 
-    /** One thread at a time. Creates a file without the lock, because that may wait for a sync. */
+    /** Adds events of a burst. All earlier ones count as such from now on. */
     @Override
     public void append(EventBlock block) {
         try {
-            long newFileBytes = add(block);
-            if (newFileBytes > 0) {
-                beginFile(source.create(newFileBytes), newFileBytes);
+            if (add(block)) {
+                prepareFile(Math.max(FILE_BYTES_MIN, writtenBytes / 4));
+                flush();
             }
         } catch (IOException e) {
             fail(e);
         }
     }
 
-    /** Returns the size of the file that must be created first, or 0. */
-    private synchronized long add(EventBlock block) throws IOException {
+    /** Returns whether the unwritten events are worth a write. */
+    private synchronized boolean add(EventBlock block) {
         if (isClosed) {
-            return 0;
-        } else if (keptFrom == null) {
-            keptFrom = block.start();
+            return false;
         }
+        hasSpilled = false;
         unwritten.add(block);
         unwrittenBytes += block.events().length();
-        dropOldest(bytesMax.getAsLong());
-        if (unwrittenBytes < CHUNK_BYTES) {
-            return 0;
-        } else if (files.isEmpty() || fileBytes >= fileBytesMax) {
-            return Math.max(FILE_BYTES_MIN, writtenBytes / 4);
-        }
-        write();
-        return 0;
+        long keptBytes = bytesMax.getAsLong();
+        dropWhile((end, laterBytes) -> laterBytes >= keptBytes);
+        return unwrittenBytes >= UNWRITTEN_BYTES_MAX;
     }
 
-    private synchronized void beginFile(FileChannel file, long bytes) throws IOException {
-        if (isClosed) {
-            file.close();
-            return;
+    /**
+     * Writes spilled events. If that fails, the earlier ones stay.
+     *
+     * @param keptBytes about how much will stay, which decides the size of the files
+     */
+    void spill(EventBlock block, long keptBytes) throws IOException {
+        prepareFile(Math.max(CHUNK_BYTES, Math.max(keptBytes, writtenBytes) / 2));
+        synchronized (this) {
+            flush();
+            write(block);
+            hasSpilled = true;
+            publishStart();
         }
-        files.add(file);
-        fileBytes = 0;
-        fileBytesMax = bytes;
-        write();
     }
 
-    private void dropOldest(long keptBytes) throws IOException {
-        while (!chunksByEnd.isEmpty()) {
-            Map.Entry<Place, Chunk> oldest = chunksByEnd.firstEntry();
-            if (writtenBytes + unwrittenBytes - oldest.getValue().length() < keptBytes) {
+    private void prepareFile(long bytes) throws IOException {
+        synchronized (this) {
+            if (file != null && file.length() < bytes) {
                 return;
             }
-            chunksByEnd.pollFirstEntry();
-            keptFrom = oldest.getKey();
-            writtenBytes -= oldest.getValue().length();
-            if (chunksByEnd.isEmpty() || chunksByEnd.firstEntry().getValue().offset() == 0) {
-                files.remove().close();
-            }
         }
-        while (unwritten.size() > 1
-                && unwrittenBytes - unwritten.getFirst().events().length() >= keptBytes) {
-            EventBlock oldest = unwritten.remove();
-            keptFrom = oldest.end();
-            unwrittenBytes -= oldest.events().length();
+        var created = new EventFile(source.create(bytes));
+        synchronized (this) {
+            if (isClosed) {
+                created.release();
+            } else {
+                replaceFile(created);
+            }
         }
     }
 
-    private void write() throws IOException {
-        ByteBuffer chunk = ByteBuffer.allocate(unwrittenBytes);
-        unwritten.forEach(block -> block.events().copyTo(chunk));
-        for (chunk.flip(); hasNextPiece(chunk); ) {
-            files.getLast().write(chunk, fileBytes + chunk.position());
+    private void replaceFile(@Nullable EventFile next) {
+        if (file != null) {
+            file.release();
         }
-        chunksByEnd.put(unwritten.getLast().end(), new Chunk(files.getLast(), fileBytes, unwrittenBytes));
-        fileBytes += unwrittenBytes;
-        writtenBytes += unwrittenBytes;
-        unwritten.clear();
-        unwrittenBytes = 0;
+        file = next;
+    }
+
+    private synchronized void flush() throws IOException {
+        while (!unwritten.isEmpty()) {
+            write(unwritten.getFirst());
+            unwrittenBytes -= unwritten.remove().events().length();
+        }
+    }
+
+    private void write(EventBlock block) throws IOException {
+        EventFile target = file;
+        if (target == null) {
+            throw new ClosedChannelException();
+        }
+        Chunk last = chunksByEnd.isEmpty() ? null : chunksByEnd.lastEntry().getValue();
+        boolean extendsLast = last != null
+                && last.file().equals(target)
+                && last.length() + block.events().length() <= CHUNK_BYTES;
+        Chunk written = target.append(block, extendsLast ? last : null);
+        if (extendsLast) {
+            chunksByEnd.pollLastEntry();
+        }
+        chunksByEnd.put(written.end(), written);
+        long total = writtenBytes + block.events().length();
+        writtenBytes = total;
+    }
+
+    /** Drops the oldest events while the condition holds for their end and for the size of the later ones. */
+    synchronized void dropWhile(BiPredicate<Place, Long> mayGo) {
+        while (!chunksByEnd.isEmpty()) {
+            Chunk oldest = chunksByEnd.firstEntry().getValue();
+            long laterBytes = writtenBytes - oldest.length();
+            if (!mayGo.test(oldest.end(), laterBytes + unwrittenBytes)) {
+                break;
+            }
+            chunksByEnd.pollFirstEntry();
+            writtenBytes = laterBytes;
+            oldest.file().release();
+        }
+        while (chunksByEnd.isEmpty()
+                && !unwritten.isEmpty()
+                && mayGo.test(
+                        unwritten.getFirst().end(),
+                        (long) unwrittenBytes - unwritten.getFirst().events().length())) {
+            unwrittenBytes -= unwritten.remove().events().length();
+        }
+        publishStart();
+    }
+
+    private void publishStart() {
+        Chunk first = chunksByEnd.isEmpty() ? null : chunksByEnd.firstEntry().getValue();
+        keptFrom = first != null
+                ? first.start()
+                : unwritten.isEmpty() ? null : unwritten.getFirst().start();
+        oldestMillis = first == null ? Long.MAX_VALUE : first.firstMillis();
     }
 
     @Override
     public @Nullable Place keptFrom() {
         return keptFrom;
+    }
+
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /** Returns the log time of the first written event, or {@link Long#MAX_VALUE}. */
+    long oldestMillis() {
+        return oldestMillis;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns the newest spilled events, of at least this size if there are so many. */
+    synchronized CapturedEvents capture(long bytes) {
+        ArrayDeque<Chunk> chunks = new ArrayDeque<>();
+        long missing = hasSpilled ? bytes : 0;
+        for (var all = chunksByEnd.descendingMap().values().iterator(); missing > 0 && all.hasNext(); ) {
+            chunks.addFirst(all.next());
+            missing -= chunks.getFirst().length();
+        }
+        return new CapturedEvents(List.copyOf(chunks));
     }
 
     @Override
@@ -154,28 +228,14 @@ final class Overflow implements OlderEvents {
                     .toList();
         }
         try {
-            return List.of(new Part(read(found.getValue()), found.getKey()));
+            return List.of(new Part(found.getValue().read().events(), found.getKey()));
         } catch (IOException e) {
+            if (hasSpilled) {
+                throw new IOError(e);
+            }
             fail(e);
             return List.of();
         }
-    }
-
-    private static Bytes read(Chunk chunk) throws IOException {
-        ByteBuffer events = ByteBuffer.allocate(chunk.length());
-        while (hasNextPiece(events)) {
-            if (chunk.file().read(events, chunk.offset() + events.position()) < 0) {
-                throw new EOFException("the file is too short");
-            }
-        }
-        return Bytes.wrap(events.array());
-    }
-
-    /** Sets the limit of the buffer for the next read or write. Returns false at its end. */
-    private static boolean hasNextPiece(ByteBuffer buffer) {
-        int at = buffer.position();
-        return buffer.limit(at + DirectMemory.pieceBytes(buffer.capacity() - at))
-                .hasRemaining();
     }
 
     private void fail(IOException cause) {
@@ -190,15 +250,7 @@ final class Overflow implements OlderEvents {
     /** Drops all events, also later ones. */
     synchronized void close() {
         isClosed = true;
-        keptFrom = null;
-        chunksByEnd.clear();
-        unwritten.clear();
-        while (!files.isEmpty()) {
-            try {
-                files.remove().close();
-            } catch (IOException e) {
-                LOG.debug("{}: cannot close a temporary file of the feed", name, e);
-            }
-        }
+        dropWhile((end, laterBytes) -> true);
+        replaceFile(null);
     }
 }

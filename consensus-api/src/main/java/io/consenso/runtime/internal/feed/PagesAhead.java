@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +26,13 @@ final class PagesAhead {
     private final Host host;
     private final Host.Lane lane;
 
+    /** Shared by the feeds of the node. Each slot holds one. */
+    private final Semaphore permits;
+
     // Guarded by this. The key is where the next page begins.
     private final Map<Place, Slot> slots = new HashMap<>();
     private boolean isSweeping;
+    private boolean isClosed;
 
     /**
      * What a reader has not got yet of its last read.
@@ -44,17 +49,26 @@ final class PagesAhead {
 
     private record Filled(Rest rest, long sinceNanos) implements Slot {}
 
-    PagesAhead(Host host, Host.Lane lane) {
+    PagesAhead(Host host, Host.Lane lane, Semaphore permits) {
+        this.permits = permits;
         this.host = host;
         this.lane = lane;
     }
 
     /**
-     * Returns how much to read for a page. Without a free slot, that is half a page: the page then ends where a part
-     * ends, and no part is read twice.
+     * Returns how much to read for a page, and takes a slot until {@link #fill} or {@link #forget}. Without a free
+     * slot, that is half a page: the page then ends where a part ends, and no part is read twice.
      */
     synchronized int bytesToRead(Place from, int pageBytes) {
-        return slots.size() < READERS_MAX || slots.containsKey(from) ? READ_BYTES : pageBytes / 2;
+        if (!slots.containsKey(from) && tryOpenSlot()) {
+            // The read needs its memory now.
+            slots.put(from, new Planned(host.nanoTime(), host.nanoTime()));
+        }
+        return slots.containsKey(from) ? READ_BYTES : pageBytes / 2;
+    }
+
+    private boolean tryOpenSlot() {
+        return !isClosed && slots.size() < READERS_MAX && permits.tryAcquire();
     }
 
     /**
@@ -64,7 +78,7 @@ final class PagesAhead {
      * @return whether the caller must read, and call {@link #fill}
      */
     synchronized boolean put(Place next, Rest read, int pageBytes) {
-        if (slots.size() >= READERS_MAX) {
+        if (slots.containsKey(next) || !tryOpenSlot()) {
             return false;
         }
         List<OlderEvents.Part> parts = read.parts();
@@ -78,9 +92,9 @@ final class PagesAhead {
         Slot slot = isEnough
                 ? new Filled(new Rest(List.copyOf(parts.subList(first, parts.size())), read.nextReadNanos()), now)
                 : new Planned(read.nextReadNanos(), now);
-        boolean isNew = slots.putIfAbsent(next, slot) == null;
+        slots.put(next, slot);
         armSweep();
-        return isNew && !isEnough;
+        return !isEnough;
     }
 
     /** Returns when the read that is planned at this place is due. */
@@ -94,7 +108,7 @@ final class PagesAhead {
             return;
         }
         if (read.parts().isEmpty()) {
-            slots.remove(from);
+            forget(from);
         } else {
             slots.put(from, new Filled(read, host.nanoTime()));
         }
@@ -103,7 +117,7 @@ final class PagesAhead {
     /** Removes and returns the events for a page that begins at this place, or returns null. */
     synchronized @Nullable Rest take(Place from) {
         if (slots.get(from) instanceof Filled filled) {
-            slots.remove(from);
+            forget(from);
             return filled.rest();
         }
         return null;
@@ -111,11 +125,19 @@ final class PagesAhead {
 
     /** Drops the plan of a read, because its reader has come first. */
     synchronized void forget(Place from) {
-        slots.remove(from);
+        if (slots.remove(from) != null) {
+            permits.release();
+        }
     }
 
     synchronized void clear() {
+        permits.release(slots.size());
         slots.clear();
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        clear();
     }
 
     private void armSweep() {
@@ -127,7 +149,9 @@ final class PagesAhead {
 
     private synchronized void sweep() {
         long now = host.nanoTime();
+        int before = slots.size();
         slots.values().removeIf(slot -> now - slot.sinceNanos() >= KEPT_NANOS);
+        permits.release(before - slots.size());
         isSweeping = false;
         armSweep();
     }

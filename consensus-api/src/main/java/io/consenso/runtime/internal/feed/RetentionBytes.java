@@ -2,32 +2,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.feed;
 
+import io.consenso.internal.memory.SharedBytes;
 import io.consenso.runtime.ReplicaOptions;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
  * Decides how many bytes of events stay on disk. A limit that the application has set holds as it is. The default must
- * neither fill a small volume nor drop what an earlier run has kept. Apply lane only.
+ * neither fill a small volume nor drop what an earlier run has kept. So the feeds of a node share a quarter of the free
+ * space: each gets what the others leave, and at least an equal part. Apply lane only.
  */
 final class RetentionBytes {
     private static final long DEFAULT_MIN = ReplicaOptions.defaults().feedBytesMax();
     private static final long DEFAULT_MAX = ReplicaOptions.defaults().feedRetentionBytes();
 
-    /** The free space is read again when the feed has gained and lost this much together. */
+    /** The free space is read again when the feed has gained and lost its part of this much together. */
     private static final long STEP_BYTES = 1 << 20;
+
+    /** A spilled event is in a file and in a snapshot, and both keep it for a while after it is dropped. */
+    private static final int SPILLED_COPIES = 3;
 
     private final boolean isDefault;
     private final long configuredMin;
     private final long configuredMax;
     private final LongSupplier availableBytes;
+    private final SharedBytes.Account disk;
+    private final boolean hasDefaultFeedBytes;
     private long restoredBytes;
     private long lastBytes;
     private long turnoverBytes;
     private long share = Long.MAX_VALUE;
 
     /** @param defaultBytes the limit if the options have no retention */
-    RetentionBytes(ReplicaOptions options, OptionalLong defaultBytes, LongSupplier availableBytes) {
+    RetentionBytes(
+            ReplicaOptions options, OptionalLong defaultBytes, LongSupplier availableBytes, SharedBytes.Account disk) {
+        this.disk = disk;
+        hasDefaultFeedBytes = options.feedBytesMax() == DEFAULT_MIN;
         isDefault = defaultBytes.isPresent();
         this.availableBytes = availableBytes;
         configuredMax = defaultBytes.orElse(options.feedRetentionBytes());
@@ -36,14 +46,41 @@ final class RetentionBytes {
 
     /** Returns the limit for a feed that has this size now. */
     long limit(long keptBytes) {
-        boolean mayShrink = configuredMin < configuredMax && keptBytes > configuredMin;
+        long fitting = share(keptBytes);
+        return Math.max(
+                restoredBytes, configuredMin < configuredMax ? Math.min(configuredMax, fitting) : configuredMin);
+    }
+
+    /** Returns the limit for the spilled events of a state in the heap, which have this size now. */
+    long spilledLimit(long spilledBytes) {
+        long fitting = share(SPILLED_COPIES * spilledBytes) / SPILLED_COPIES;
+        return hasDefaultFeedBytes && spilledBytes > 0 ? fitting : Long.MAX_VALUE;
+    }
+
+    /** Returns whether other feeds leave this one less of the volume than it would always get alone. */
+    boolean isScarce() {
+        return hasDefaultFeedBytes && share < DEFAULT_MIN;
+    }
+
+    private long share(long keptBytes) {
+        if (keptBytes == lastBytes) {
+            return share;
+        }
+        disk.set(keptBytes);
         turnoverBytes += Math.abs(keptBytes - lastBytes);
         lastBytes = keptBytes;
-        if (mayShrink && turnoverBytes >= STEP_BYTES) {
+        if (turnoverBytes >= disk.equalPartOf(STEP_BYTES)) {
             turnoverBytes = 0;
-            share = availableBytes.getAsLong() / 4 + keptBytes / 4;
+            long others = disk.bytesOfOthers();
+            long pool = Math.max(DEFAULT_MIN, availableBytes.getAsLong() / 4 + (others + keptBytes) / 4);
+            share = Math.max(pool - others, disk.equalPartOf(pool));
         }
-        return Math.max(Math.max(configuredMin, restoredBytes), Math.min(configuredMax, share));
+        return share;
+    }
+
+    /** Any thread. */
+    void close() {
+        disk.close();
     }
 
     /** Raises the default limit to the size that keeps all events of a restored snapshot. */

@@ -32,6 +32,11 @@ public final class CapturedDirectory implements ReplicatedState.Snapshot {
     private FileList list = new FileList(List.of());
     private @Nullable DiskState source;
 
+    /** Writes a delimited header. */
+    public interface HeaderWriter {
+        void write(SnapshotHeader header, OutputStream out) throws IOException;
+    }
+
     CapturedDirectory(DirectoryStore store, LiveLinks live) {
         this.store = store;
         this.live = live;
@@ -86,7 +91,8 @@ public final class CapturedDirectory implements ReplicatedState.Snapshot {
      *
      * @param beforeFile throws to end the work
      */
-    public void commit(SnapshotMeta meta, SnapshotHeader header, Surroundings.Action<IOException> beforeFile)
+    public void commit(
+            SnapshotMeta meta, SnapshotHeader header, HeaderWriter writer, Surroundings.Action<IOException> beforeFile)
             throws IOException {
         Map<String, ListedFile> before = new HashMap<>();
         store.current().ifPresent(last -> last.list().stored().forEach(file -> before.put(file.name(), file)));
@@ -97,7 +103,7 @@ public final class CapturedDirectory implements ReplicatedState.Snapshot {
         }
         list = FileList.checked(listed);
         store.commit(meta, list, out -> {
-            DirectoryHeader.marked(header).writeDelimitedTo(out);
+            writer.write(DirectoryHeader.marked(header), out);
             writeTo(out);
             live.requireIntact();
         });

@@ -68,6 +68,11 @@ public final class DirectoryHeader {
         return isMarked;
     }
 
+    /** Returns a stream that ends after so many bytes of another one. */
+    public static InputStream firstBytes(InputStream in, int bytes) {
+        return new Limited(in, bytes);
+    }
+
     /** The first bytes of a stream. */
     private static final class Limited extends InputStream {
         private final InputStream in;

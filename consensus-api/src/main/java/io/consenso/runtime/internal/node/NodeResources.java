@@ -24,6 +24,7 @@ public final class NodeResources {
     private final MemoryBudget budget;
     private final ClientMemory clientMemory;
     private final OptionMemory optionMemory;
+    private final FeedBudget feeds;
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
     private final AtomicInteger waitingLeaders = new AtomicInteger();
@@ -44,6 +45,7 @@ public final class NodeResources {
         this.budget = budget;
         clientMemory = new ClientMemory(budget);
         optionMemory = new OptionMemory(budget);
+        feeds = FeedBudget.of(budget.bytesMax());
         snapshotBandwidth = snapshotBytesPerSecond.isPresent()
                 ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
                 : Optional.empty();
@@ -75,6 +77,10 @@ public final class NodeResources {
 
     public OptionMemory optionMemory() {
         return optionMemory;
+    }
+
+    public FeedBudget feeds() {
+        return feeds;
     }
 
     /** Returns the size of the log entries that all groups keep in memory. */

@@ -89,7 +89,7 @@ final class Features {
         checks = new CheckRequests(loop, check);
         try {
             migrations = new Migrations(context, loop.apply(), outcomes, effects.ofCommands());
-            snapshots = new Snapshots(loop, store, digests, check);
+            snapshots = new Snapshots(loop, store, digests, check, effects.feed());
             var oldest = new OldestVersion(
                     loop, migrations::inEffect, () -> store.latest().map(SnapshotStore.Stored::meta));
             initialVersion = new InitialVersion(

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.feed.CapturedEvents;
 import io.consenso.runtime.internal.files.CapturedDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.HealthProblems;
@@ -41,6 +42,9 @@ public final class SnapshotWriter {
     private final BooleanSupplier mayReplace;
     private volatile boolean isAbandoned;
 
+    /** What a snapshot contains besides the state machine. */
+    record Header(SnapshotHeader fields, CapturedEvents events) {}
+
     SnapshotWriter(ReplicaContext context, IntactSnapshots store, Host.Lane lane, BooleanSupplier mayReplace) {
         this.mayReplace = mayReplace;
         name = context.name();
@@ -67,9 +71,9 @@ public final class SnapshotWriter {
      * @param onStored called before the checkpoints are completed, if this snapshot was stored
      * @param onFinished called last, with this or a newer snapshot if it is durable
      */
-    public void write(
+    void write(
             SnapshotMeta meta,
-            SnapshotHeader header,
+            Header header,
             ReplicatedState.Snapshot state,
             List<CompletableFuture<SnapshotMeta>> checkpoints,
             Consumer<SnapshotMeta> onStored,
@@ -95,6 +99,7 @@ public final class SnapshotWriter {
                 Throwable failure = isAbandoned || isEmpty ? ReplicaContext.closedFault() : t;
                 checkpoints.forEach(future -> callbacks.fail(future, failure));
             } finally {
+                header.events().close();
                 release(state);
                 store.tidyLater(lane);
                 onFinished.accept(durable);
@@ -126,20 +131,19 @@ public final class SnapshotWriter {
         };
     }
 
-    private boolean writeNow(SnapshotMeta meta, SnapshotHeader header, ReplicatedState.Snapshot state)
-            throws IOException {
+    private boolean writeNow(SnapshotMeta meta, Header header, ReplicatedState.Snapshot state) throws IOException {
         requireWanted();
         if (state instanceof CapturedDirectory directory) {
             boolean isNeeded = isNewest(meta);
             if (isNeeded) {
-                directory.commit(meta, header, this::requireWanted);
+                directory.commit(meta, header.fields(), header.events()::writeHeader, this::requireWanted);
             }
             return isNeeded;
         }
         try (SnapshotStore.Writing writing = store.create(meta)) {
             OutputStream out = new BufferedOutputStream(whileWanted(writing.out()), BUFFER_BYTES);
-            header.writeDelimitedTo(out);
-            SnapshotCodec.writeState(header, state, out);
+            header.events().writeHeader(header.fields(), out);
+            SnapshotCodec.writeState(header.fields(), state, out);
             out.flush();
             // A PrintStream, for example, hides the exception of a write.
             requireWanted();

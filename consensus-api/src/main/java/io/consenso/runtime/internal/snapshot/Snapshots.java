@@ -15,12 +15,12 @@ import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.divergence.DigestComparison;
 import io.consenso.runtime.internal.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.files.FileCheck;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.runtime.proto.SnapshotChunk;
-import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.SnapshotNeed;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
@@ -62,7 +62,12 @@ public final class Snapshots {
         void receive(PeerId from, T message) throws MalformedFrameException;
     }
 
-    public Snapshots(ReplicaLoop<?> loop, IntactSnapshots store, DigestComparison digests, StateCheck check) {
+    public Snapshots(
+            ReplicaLoop<?> loop,
+            IntactSnapshots store,
+            DigestComparison digests,
+            StateCheck check,
+            Optional<Feed> feed) {
         this.loop = loop;
         this.store = store;
         context = loop.context();
@@ -78,7 +83,7 @@ public final class Snapshots {
         fileCheck = store.directories()
                 .map(directories -> new FileCheck(
                         directories, host, transferring, this::checkpoint, cause -> stateDamaged.accept(cause)));
-        capture = new StateCapture(loop, this, digests.outcomes(), check);
+        capture = new StateCapture(loop, this, digests.outcomes(), check, feed);
         installation = new Installation(loop, store, capture, check);
         compaction = new Compaction(loop, this, guard);
         demand = new SnapshotDemand(loop, store, this::request);
@@ -218,7 +223,7 @@ public final class Snapshots {
     void write(
             SnapshotMeta meta,
             LogRetention kept,
-            SnapshotHeader header,
+            SnapshotWriter.Header header,
             ReplicatedState.Snapshot state,
             List<CompletableFuture<SnapshotMeta>> waiting) {
         writer.write(

@@ -15,6 +15,9 @@ import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.divergence.Outcomes;
+import io.consenso.runtime.internal.feed.CapturedEvents;
+import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.feed.FeedHeader;
 import io.consenso.runtime.internal.files.DirectoryHeader;
 import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -70,6 +73,7 @@ final class StateCapture implements StatePart {
     private final CurrentEngine<?> current;
     private final Outcomes outcomes;
     private final StateCheck check;
+    private final Optional<Feed> feed;
     private final SnapshotHistory history;
     private final boolean hasFounders;
     private final Snapshots snapshots;
@@ -92,9 +96,10 @@ final class StateCapture implements StatePart {
     private long lateIndex;
 
     /** A captured state that waits for the seal of its entry. Once written, it would end the way back to a former build. */
-    private record Unwritten(long index, ReplicatedState.Snapshot state, Runnable write) {}
+    private record Unwritten(long index, ReplicatedState.Snapshot state, CapturedEvents events, Runnable write) {}
 
-    StateCapture(ReplicaLoop<?> loop, Snapshots snapshots, Outcomes outcomes, StateCheck check) {
+    StateCapture(ReplicaLoop<?> loop, Snapshots snapshots, Outcomes outcomes, StateCheck check, Optional<Feed> feed) {
+        this.feed = feed;
         this.snapshots = snapshots;
         this.outcomes = outcomes;
         this.check = check;
@@ -295,10 +300,10 @@ final class StateCapture implements StatePart {
         preparedAtNanos = OptionalLong.empty();
         lateIndex = 0;
         capturedChanges = apply.changes();
-        SnapshotHeader header;
+        SnapshotHeader fields;
         ReplicatedState.Snapshot state;
         try {
-            header = apply.captureHeader();
+            fields = apply.captureHeader();
             state = live.isPresent() ? live.get().capture(apply.version(), machine) : stream();
         } catch (Throwable t) {
             history.failed(host.nanoTime());
@@ -308,7 +313,10 @@ final class StateCapture implements StatePart {
             return;
         }
         SnapshotMeta meta = new SnapshotMeta(applied.index(), applied.epoch(), members());
-        unwritten = new Unwritten(applied.index(), state, () -> snapshots.write(meta, kept, header, state, waiting));
+        var header =
+                new SnapshotWriter.Header(fields, feed.map(Feed::captureSpilled).orElse(CapturedEvents.NONE));
+        unwritten = new Unwritten(
+                applied.index(), state, header.events(), () -> snapshots.write(meta, kept, header, state, waiting));
         write(waitsForSeal);
         if (unwritten != null) {
             long index = applied.index();
@@ -341,6 +349,7 @@ final class StateCapture implements StatePart {
         Unwritten dropped = unwritten;
         if (dropped != null) {
             unwritten = null;
+            dropped.events().close();
             history.failed(host.nanoTime());
             try {
                 dropped.state().release();
@@ -363,15 +372,16 @@ final class StateCapture implements StatePart {
     }
 
     void load(SnapshotStore.Stored snapshot) throws IOException {
-        try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)) {
-            SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
-            if (header == null) {
-                throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
-            }
+        try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES);
+                FeedHeader read = new FeedHeader(in, store, snapshot)) {
+            SnapshotHeader header = read.header();
             if (header.hasDirectory()) {
                 restoreDirectory(snapshot, DirectoryHeader.unmarked(header));
             } else {
                 restoreStream(snapshot, header, in);
+            }
+            if (feed.isPresent()) {
+                read.complete(feed.get());
             }
             history.restored(new Extent(snapshot.meta().index(), header.getLogBytes()), host.nanoTime());
             history.setLength(snapshot.length(), store.linkedBytes(snapshot));

@@ -8,8 +8,10 @@ import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import io.consenso.Bytes;
 import io.consenso.internal.disk.MemoryRows;
 import io.consenso.internal.disk.ReservedRows.Family;
+import io.consenso.internal.memory.SharedBytes;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.files.StateFiles;
+import io.consenso.runtime.internal.node.FeedBudget;
 import io.consenso.spi.Host;
 import io.consenso.spi.StateDisk;
 import java.io.IOException;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EventStoreTest {
     private final Host.Lane lane = Host.system().lane("test");
     private final MemoryRows rows = new MemoryRows();
+    private final FeedBudget budget = FeedBudget.of(0);
 
     @TempDir
     private Path directory;
@@ -52,7 +55,8 @@ class EventStoreTest {
     /** Returns a store on disk with one event in each of the entries 1 to 100, at the time 0. */
     private EventStore filled(ReplicaOptions.Builder options) {
         ReplicaOptions small = options.feedBytesMax(1_000).build();
-        var store = new EventStore("test", small, fixed(small), Host.system(), lane, () -> false, this::newFile);
+        var store =
+                new EventStore("test", small, fixed(small), budget, Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 100; index++) {
             store.add(index, 0, List.of(Bytes.wrap(new byte[100])), 0);
@@ -61,7 +65,7 @@ class EventStoreTest {
     }
 
     private static RetentionBytes fixed(ReplicaOptions options) {
-        return new RetentionBytes(options, OptionalLong.empty(), () -> 0);
+        return new RetentionBytes(options, OptionalLong.empty(), () -> 0, new SharedBytes().open());
     }
 
     @ParameterizedTest
@@ -69,9 +73,12 @@ class EventStoreTest {
     void theDefaultRetentionLeavesMostOfASmallVolumeFree(long volumeMebibytes, long keptMebibytes) {
         ReplicaOptions options = ReplicaOptions.defaults();
         AtomicLong used = new AtomicLong();
-        var retention =
-                new RetentionBytes(options, OptionalLong.of(1 << 30), () -> (volumeMebibytes << 20) - used.get());
-        var store = new EventStore("test", options, retention, Host.system(), lane, () -> false, this::newFile);
+        var retention = new RetentionBytes(
+                options,
+                OptionalLong.of(1 << 30),
+                () -> (volumeMebibytes << 20) - used.get(),
+                budget.disk().open());
+        var store = new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 256; index++) {
             store.add(index, 0, List.of(Bytes.wrap(new byte[256 << 10])), 0);
@@ -87,8 +94,12 @@ class EventStoreTest {
     void theDefaultRetentionRisesAgainWhenSpaceIsFreed() {
         ReplicaOptions options = ReplicaOptions.defaults();
         AtomicLong free = new AtomicLong(40 << 20);
-        var retention = new RetentionBytes(options, OptionalLong.of(options.feedRetentionBytes()), free::get);
-        var store = new EventStore("test", options, retention, Host.system(), lane, () -> false, this::newFile);
+        var retention = new RetentionBytes(
+                options,
+                OptionalLong.of(options.feedRetentionBytes()),
+                free::get,
+                budget.disk().open());
+        var store = new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 4_096; index++) {
             free.set(index < 2_048 ? 40 << 20 : 1L << 40);
@@ -186,7 +197,7 @@ class EventStoreTest {
     void theEndOfABurstLeavesTheEventsOfTheNextOne() throws InterruptedException {
         var time = new ManualTime();
         ReplicaOptions options = ReplicaOptions.builder().feedBytesMax(1_000).build();
-        var store = new EventStore("test", options, fixed(options), time, time, () -> true, this::newFile);
+        var store = new EventStore("test", options, fixed(options), budget, time, time, () -> true, this::newFile);
         List<Bytes> many = Collections.nCopies(50, Bytes.wrap(new byte[100]));
         store.add(1, 0, many, 0);
         store.published(1);

@@ -1,0 +1,175 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Bytes;
+import io.consenso.internal.disk.MemoryRows;
+import io.consenso.internal.memory.SharedBytes;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.FeedBudget;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Host;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOError;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a feed on a node whose other feeds have taken all heap. */
+class SpilledEventsTest {
+    private static final int EVENT_BYTES = 20 << 10;
+
+    private final Host.Lane lane = Host.system().lane("test");
+    private final FeedBudget budget = FeedBudget.of(0);
+    private final SharedBytes.Account others = budget.heap().open();
+    private final List<FileChannel> files = new ArrayList<>();
+    private final EventStore store;
+    private long freeBytes = 1L << 40;
+    private boolean isFailing;
+    private int last;
+
+    @TempDir
+    private Path directory;
+
+    SpilledEventsTest() {
+        others.set(budget.heapBytes());
+        ReplicaOptions options = ReplicaOptions.defaults();
+        var retention = new RetentionBytes(
+                options,
+                OptionalLong.of(1 << 30),
+                () -> freeBytes,
+                budget.disk().open());
+        store = new EventStore(
+                "test", options, retention, budget, Host.system(), lane, () -> false, bytes -> newFile());
+    }
+
+    private FileChannel newFile() throws IOException {
+        if (isFailing) {
+            throw new IOException("no space");
+        }
+        files.add(OverflowFiles.open(Files.createTempFile(directory, "events", null)));
+        return files.get(files.size() - 1);
+    }
+
+    @AfterEach
+    void closeReturnsEverything() {
+        store.close();
+        lane.close();
+        assertThat(files).noneMatch(FileChannel::isOpen);
+        assertThat(others.bytesOfOthers()).isZero();
+    }
+
+    private void emit(int count) {
+        for (int i = 0; i < count; i++) {
+            last++;
+            store.add(last, 0, List.of(Bytes.wrap(new byte[EVENT_BYTES])), last);
+            store.published(last);
+        }
+    }
+
+    /** Reads the kept events, which must have no gap, and returns their number. */
+    private long readAll() {
+        Place first = store.find(Place.after(0), 0).keptFrom();
+        Place next = first;
+        while (next.isBefore(new Place(last, 1))) {
+            EventStore.Found found = store.find(next, 1);
+            var reader = new EventReader(
+                    found.older() == null
+                            ? found.segments().get(0)
+                            : found.older().read(next, 1).get(0).events());
+            while (reader.hasNext()) {
+                reader.next();
+                assertThat(reader.index()).isEqualTo(next.index() + next.ordinal());
+                next = reader.after();
+            }
+        }
+        return last + 1L - first.index() - first.ordinal();
+    }
+
+    @Test
+    void keepsFeedBytesMaxInFewFiles() {
+        emit(2_000);
+
+        assertThat(readAll() * EVENT_BYTES / 1_024).isBetween(16_300L, 16_600L);
+        assertThat(others.bytesOfOthers()).isLessThan(64 << 10);
+        assertThat(files).filteredOn(FileChannel::isOpen).hasSizeLessThan(4);
+    }
+
+    @Test
+    void aSmallVolumeDropsOnlyWhatTheConsumersHaveHandled() {
+        freeBytes = 1 << 20;
+        store.backlog().holdFor(new Backlog.Holder("outbox", Place.after(0)));
+        emit(600);
+        assertThat(readAll()).isEqualTo(600);
+
+        store.backlog().holdFor(new Backlog.Holder("outbox", Place.after(600)));
+        store.dropExpired(0);
+        assertThat(readAll()).isLessThan(300);
+    }
+
+    @Test
+    void eventsStayInTheHeapWhileFilesFail() {
+        isFailing = true;
+        emit(20);
+        isFailing = false;
+        emit(1);
+
+        assertThat(readAll()).isEqualTo(21);
+        assertThat(others.bytesOfOthers()).isLessThan(64 << 10);
+    }
+
+    @Test
+    void eventsMoveToTheDiskOfTheState() {
+        emit(20);
+        store.moveTo(new MemoryRows());
+        emit(20);
+
+        assertThat(readAll()).isEqualTo(40);
+    }
+
+    @Test
+    void damageIsNotServed() throws IOException {
+        emit(20);
+        files.get(0).write(ByteBuffer.wrap(new byte[] {1}), 100);
+
+        assertThatThrownBy(this::readAll).isInstanceOf(IOError.class);
+    }
+
+    @Test
+    void aSnapshotIsAnOrdinaryHeaderEvenIfItsEventsAreDroppedMeanwhile() throws IOException {
+        emit(50);
+        SnapshotHeader captured = SnapshotHeader.newBuilder()
+                .setDigest(7)
+                .setFeed(store.capture())
+                .build();
+        var out = new ByteArrayOutputStream();
+        try (CapturedEvents events = store.captureSpilled()) {
+            emit(1_500);
+            events.writeHeader(captured, out);
+        }
+
+        var in = new ByteArrayInputStream(out.toByteArray());
+        SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
+        store.restore(header, 50, null);
+        store.evict();
+        last = 50;
+        assertThat(in).isEmpty();
+        assertThat(header.getDigest()).isEqualTo(7);
+        assertThat(header.getFeed().getSegmentMillisList())
+                .isSorted()
+                .hasSize(2 * header.getFeed().getSegmentsCount());
+        assertThat(readAll()).isEqualTo(50);
+    }
+}
