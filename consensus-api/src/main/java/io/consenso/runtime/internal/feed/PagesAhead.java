@@ -63,6 +63,7 @@ final class PagesAhead {
         if (!slots.containsKey(from) && tryOpenSlot()) {
             // The read needs its memory now.
             slots.put(from, new Planned(host.nanoTime(), host.nanoTime()));
+            armSweep();
         }
         return slots.containsKey(from) ? READ_BYTES : pageBytes / 2;
     }
