@@ -59,7 +59,7 @@ public interface PartitionCalls {
      *
      * @throws IllegalArgumentException if the name is invalid
      * @throws IllegalStateException if a partition already has a consumer with this name on this node, or has 64
-     *     consumers. The partitions with lower numbers keep the new consumer
+     *     consumers. No partition then gets the new consumer
      * @throws ConsensusException.NotSupported if this is a remote client
      * @throws ConsensusException.Halted if the partitions are closed
      */

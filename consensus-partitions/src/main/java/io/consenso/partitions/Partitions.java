@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,9 +118,7 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
 
     @Override
     public void consumeAll(String name, FeedHandler<Bytes> handler) {
-        for (int number = 0; number < count(); number++) {
-            partition(number).consume(name, handler);
-        }
+        running.consume(IntStream.range(0, count()).boxed().toList(), name, handler);
     }
 
     @Override

@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Derives from the reports the version to which the partitions and the directory may rise. It counts the nodes that are
- * wanted or still hold a copy.
+ * Rule 9: derives from the reports the version to which the partitions and the directory may rise. It counts the nodes
+ * that are wanted or still hold a copy.
  *
  * <p>It stores nothing. The first group that logs a version ends the way back, and the others follow that group. So a new
  * leader or a restored directory continues a rise, and cannot remember one that the data does not have.

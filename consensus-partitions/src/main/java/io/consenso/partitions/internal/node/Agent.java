@@ -155,9 +155,9 @@ final class Agent {
         return stopped.contains(Names.DIRECTORY);
     }
 
-    void consume(int partition, String name, FeedHandler<Bytes> handler) {
-        consumers.add(partition, name, handler);
-        visitSoon(List.of(partition));
+    void consume(List<Integer> partitions, String name, FeedHandler<Bytes> handler) {
+        consumers.add(partitions, name, handler);
+        visitSoon(partitions);
     }
 
     /** Takes what another node has said about its replica. */

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.runtime.Replica;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,20 +19,25 @@ final class NamedConsumers {
 
     private final Map<Integer, Map<String, FeedHandler<Bytes>>> handlers = new ConcurrentSkipListMap<>();
 
-    /** Refuses what a replica would refuse, because there may be none yet. */
-    void add(int partition, String name, FeedHandler<Bytes> handler) {
+    /** Refuses what a replica would refuse, because there may be none yet. A refusal changes no partition. */
+    synchronized void add(List<Integer> partitions, String name, FeedHandler<Bytes> handler) {
         Objects.requireNonNull(handler);
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "the name of a consumer has 1 to 64 ASCII letters, digits, dots, hyphens or"
                             + " underscores, but is " + ForeignText.quoted(name));
         }
-        Map<String, FeedHandler<Bytes>> own =
-                handlers.computeIfAbsent(partition, first -> new ConcurrentSkipListMap<>());
-        if (own.size() >= COUNT_MAX) {
-            throw new IllegalStateException("partition " + partition + " already has " + COUNT_MAX + " consumers");
-        } else if (own.putIfAbsent(name, handler) != null) {
-            throw new IllegalStateException("partition " + partition + " already has the consumer " + name);
+        for (int partition : partitions) {
+            Map<String, FeedHandler<Bytes>> own = handlers.getOrDefault(partition, Map.of());
+            if (own.size() >= COUNT_MAX) {
+                throw new IllegalStateException("partition " + partition + " already has " + COUNT_MAX + " consumers");
+            } else if (own.containsKey(name)) {
+                throw new IllegalStateException("partition " + partition + " already has the consumer " + name);
+            }
+        }
+        for (int partition : partitions) {
+            handlers.computeIfAbsent(partition, first -> new ConcurrentSkipListMap<>())
+                    .put(name, handler);
         }
     }
 

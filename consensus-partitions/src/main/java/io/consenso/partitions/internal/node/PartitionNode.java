@@ -26,6 +26,7 @@ import io.consenso.spi.Surroundings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -127,6 +128,14 @@ public final class PartitionNode {
 
     public Router router() {
         return router;
+    }
+
+    /** Runs a named consumer in all these partitions, or throws and runs it in none. */
+    public void consume(List<Integer> partitions, String consumer, FeedHandler<Bytes> handler) {
+        if (isClosed) {
+            throw Router.closed();
+        }
+        agent.consume(partitions, consumer, handler);
     }
 
     public Health health() {
@@ -268,10 +277,7 @@ public final class PartitionNode {
 
         @Override
         public void consume(int partition, String consumer, FeedHandler<Bytes> handler) {
-            if (isClosed) {
-                throw Router.closed();
-            }
-            agent.consume(partition, consumer, handler);
+            PartitionNode.this.consume(List.of(partition), consumer, handler);
         }
 
         @Override

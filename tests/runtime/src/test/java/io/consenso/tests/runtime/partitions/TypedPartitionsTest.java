@@ -87,4 +87,22 @@ class TypedPartitionsTest extends PartitionedTest {
         assertThatThrownBy(() -> cluster.client(2).calls().consumeAll("mail", event -> {}))
                 .isInstanceOf(ConsensusException.NotSupported.class);
     }
+
+    @Test
+    void aRefusedConsumerRunsInNoPartition() {
+        prepare(2);
+        List<String> handled = new ArrayList<>();
+        cluster.settings = (number, builder) -> builder.copies(1);
+        cluster.afterStart = partitions -> {
+            partitions.partition(1).consume("mail", event -> handled.add("second"));
+            assertThatThrownBy(() -> partitions.consumeAll("mail", event -> handled.add("refused")))
+                    .hasMessageContaining("partition 1 already has");
+            partitions.partition(0).consume("mail", event -> handled.add("first"));
+        };
+        cluster.found(1);
+        addToAll(cluster.member(1), 1);
+        cluster.until(() -> handled.size() >= 2);
+
+        assertThat(handled).containsOnly("first", "second");
+    }
 }
