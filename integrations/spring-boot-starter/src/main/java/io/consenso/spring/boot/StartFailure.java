@@ -2,10 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.boot;
 
+import io.consenso.partitions.TypedPartitions;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /** A cause of a failed start that the user can remove. */
 final class StartFailure extends RuntimeException {
@@ -38,11 +42,30 @@ final class StartFailure extends RuntimeException {
                 property + " is invalid: " + cause.getMessage() + ".", "Correct " + property + ".", cause);
     }
 
-    /** Lets Boot print the description and the action in place of a stack trace. */
-    static final class Analyzer extends AbstractFailureAnalyzer<StartFailure> {
+    /**
+     * Lets Boot print the description and the action in place of a stack trace. It runs after the analyzer for TLS,
+     * and before Boot's own, which would advise the user to define a {@link TypedPartitions} bean.
+     */
+    @Order(Ordered.HIGHEST_PRECEDENCE + 1)
+    static final class Analyzer extends AbstractFailureAnalyzer<Throwable> {
         @Override
-        protected FailureAnalysis analyze(Throwable root, StartFailure cause) {
-            return new FailureAnalysis(cause.description, cause.action, cause);
+        protected @Nullable FailureAnalysis analyze(Throwable root, Throwable ignored) {
+            StartFailure cause = findCause(root, StartFailure.class);
+            if (cause != null) {
+                return new FailureAnalysis(cause.description, cause.action, cause);
+            }
+            NoSuchBeanDefinitionException missing = findCause(root, NoSuchBeanDefinitionException.class);
+            if (missing == null
+                    || missing.getBeanType() != TypedPartitions.class
+                    || missing.getNumberOfBeansFound() > 0) {
+                return null;
+            }
+            return new FailureAnalysis(
+                    "No partitions have a Schema bean that matches. " + root.getMessage(),
+                    "Declare a Schema bean with the same type arguments, and annotate it with @ReplicatedGroup and the"
+                            + " name of the partitions. On a remote client, also list that name in"
+                            + " consenso.client.partition-names.",
+                    missing);
         }
     }
 }

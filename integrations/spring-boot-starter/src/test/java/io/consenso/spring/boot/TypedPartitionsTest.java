@@ -160,4 +160,17 @@ class TypedPartitionsTest {
                 .containsExactly(0L, 7L);
         client.close();
     }
+
+    @Test
+    void aMissingSchemaIsExplained() {
+        assertThat(apps.failure(OrderService.class, PartitionsTest.Orders.class, TWO))
+                .contains("TypedPartitions<java.lang.Long", "Schema", "@ReplicatedGroup");
+    }
+
+    @Test
+    void aClientWithoutTheNameOfThePartitionsIsToldTheProperty() {
+        assertThat(apps.failure(
+                        RegisterService.class, RegistersSchema.class, "consenso.client.addresses=" + Apps.address()))
+                .contains("consenso.client.partition-names");
+    }
 }
