@@ -16,7 +16,6 @@ final class Burst {
 
     private final Host host;
     private final Host.Lane lane;
-
     private final Runnable onEnd;
 
     /** The largest publication, or 0 if there is no burst. Written under the lock. */
@@ -28,7 +27,6 @@ final class Burst {
     Burst(Host host, Host.Lane lane, Runnable onEnd) {
         this.host = host;
         this.lane = lane;
-
         this.onEnd = onEnd;
     }
 

@@ -35,11 +35,7 @@ final class EventFile {
             long lastMillis) {
         EventBlock read() throws IOException {
             ByteBuffer buffer = ByteBuffer.allocate(length);
-            while (hasNextPiece(buffer)) {
-                if (file.channel.read(buffer, offset + buffer.position()) < 0) {
-                    throw new EOFException("a temporary file with events is too short");
-                }
-            }
+            file.transfer(buffer, offset, false);
             Bytes events = Bytes.wrap(buffer.array());
             if (events.crc32c() != checksum) {
                 throw new IOException("a temporary file with events is damaged");
@@ -64,9 +60,7 @@ final class EventFile {
      */
     Chunk append(EventBlock block, @Nullable Chunk extended) throws IOException {
         ByteBuffer buffer = block.events().asByteBuffer().slice();
-        while (hasNextPiece(buffer)) {
-            channel.write(buffer, length + buffer.position());
-        }
+        transfer(buffer, length, true);
         Chunk before = extended;
         if (before == null) {
             retain();
@@ -87,11 +81,21 @@ final class EventFile {
                 Math.max(before.lastMillis(), block.lastMillis()));
     }
 
-    /** Sets the limit of the buffer for the next read or write. Returns false at its end. */
-    private static boolean hasNextPiece(ByteBuffer buffer) {
-        int at = buffer.position();
-        return buffer.limit(at + DirectMemory.pieceBytes(buffer.capacity() - at))
-                .hasRemaining();
+    private void transfer(ByteBuffer buffer, long offset, boolean isWrite) throws IOException {
+        // A state machine may have left the flag set, which would close the channel and delete the file.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            for (int at = 0; at < buffer.capacity(); at = buffer.position()) {
+                buffer.limit(at + DirectMemory.pieceBytes(buffer.capacity() - at));
+                if ((isWrite ? channel.write(buffer, offset + at) : channel.read(buffer, offset + at)) < 0) {
+                    throw new EOFException("a temporary file with events is too short");
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     void retain() {

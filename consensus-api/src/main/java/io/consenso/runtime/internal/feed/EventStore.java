@@ -47,6 +47,7 @@ final class EventStore {
     private final SharedBytes.Account heap;
     private final long poolBytes;
     private boolean isSpillFailing;
+    private long displacedBytes;
     private long unpublishedBytes;
     private long publishedIndex;
 
@@ -107,22 +108,26 @@ final class EventStore {
             }
         }
         unpublishedBytes += kept.bytes() - before;
-        long bytesMax = disk == null ? Math.min(heapBytesMax, spilledLimit()) : retention.limit(disk.bytes());
+        long bytesMax = disk == null ? Math.min(heapBytesMax, spilledLimit()) : retention.limit(disk.bytes(), 0);
         if (unpublishedBytes > bytesMax / 2 && hasReaders.getAsBoolean()) {
             burst.reach(unpublishedBytes, retention.isScarce() ? bytesMax : Burst.LATER_FACTOR * heapBytesMax);
         }
-        evict();
-        dropSpilled(spilledLimit());
+        // Most events fit into the last segment, and so touch nothing that the feeds share.
+        if (kept.bytes() != before) {
+            evict();
+            dropSpilled(spilledLimit());
+        }
         return length;
     }
 
     /** Moves or drops the events for which the heap has no room. */
-    void evict() {
+    private void evict() {
         long ownMax = disk == null ? heapBytesMax : Math.min(heapBytesMax, CACHE_BYTES_MAX);
         while (kept.exceeds(ownMax)) {
             moveOldest(disk != null ? disk : overflowIfWanted());
         }
         long share = heap.limit(poolBytes);
+        displacedBytes = Math.max(0, ownMax - share);
         while (kept.bytes() > share) {
             if (disk != null) {
                 moveOldest(disk);
@@ -283,7 +288,7 @@ final class EventStore {
             dropSpilled(spilledLimit());
             return;
         }
-        long retentionBytes = retention.limit(older.bytes());
+        long retentionBytes = retention.limit(older.bytes(), displacedBytes);
         if (retentionMillis == Long.MAX_VALUE && older.bytes() <= retentionBytes) {
             return;
         }
@@ -346,7 +351,7 @@ final class EventStore {
     }
 
     /**
-     * Replaces the events. Call {@link #evict} when the state is restored.
+     * Replaces the events. Call {@link #completeRestore} when the state is restored.
      *
      * @param rows given if the feed is on disk
      */
@@ -356,7 +361,6 @@ final class EventStore {
         synchronized (this) {
             kept.restore(header, index);
             disk = rows == null ? null : new DiskEvents(rows, header.getFeed(), retentionMillis);
-            retention.restored(disk == null ? 0 : disk.bytesAfterOldestRun() + 1);
             replaced = overflow;
             overflow = null;
         }
@@ -372,5 +376,10 @@ final class EventStore {
         }
         evict();
         dropSpilled(Long.MAX_VALUE);
+    }
+
+    void completeRestore() {
+        evict();
+        retention.restored(disk == null ? 0 : disk.bytesAfterOldestRun() + 1);
     }
 }

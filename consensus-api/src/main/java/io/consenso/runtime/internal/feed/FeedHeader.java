@@ -102,7 +102,7 @@ public final class FeedHeader implements Closeable {
                 }
             });
         }
-        store.evict();
+        store.completeRestore();
     }
 
     @Override

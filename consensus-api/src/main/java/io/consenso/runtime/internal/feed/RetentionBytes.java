@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
 /**
  * Decides how many bytes of events stay on disk. A limit that the application has set holds as it is. The default must
  * neither fill a small volume nor drop what an earlier run has kept. So the feeds of a node share a quarter of the free
- * space: each gets what the others leave, and at least an equal part. Apply lane only.
+ * space: each gets what the others leave, and at least an equal part. That is less than 16 MiB only if the volume has no
+ * room for so much in each feed. Apply lane only.
  */
 final class RetentionBytes {
     private static final long DEFAULT_MIN = ReplicaOptions.defaults().feedBytesMax();
@@ -23,11 +24,10 @@ final class RetentionBytes {
     private static final int SPILLED_COPIES = 3;
 
     private final boolean isDefault;
-    private final long configuredMin;
+    private final boolean isShared;
     private final long configuredMax;
     private final LongSupplier availableBytes;
     private final SharedBytes.Account disk;
-    private final boolean hasDefaultFeedBytes;
     private long restoredBytes;
     private long lastBytes;
     private long turnoverBytes;
@@ -37,43 +37,48 @@ final class RetentionBytes {
     RetentionBytes(
             ReplicaOptions options, OptionalLong defaultBytes, LongSupplier availableBytes, SharedBytes.Account disk) {
         this.disk = disk;
-        hasDefaultFeedBytes = options.feedBytesMax() == DEFAULT_MIN;
         isDefault = defaultBytes.isPresent();
         this.availableBytes = availableBytes;
         configuredMax = defaultBytes.orElse(options.feedRetentionBytes());
-        configuredMin = isDefault ? Math.max(DEFAULT_MIN, options.feedBytesMax()) : configuredMax;
+        isShared = isDefault && Math.max(DEFAULT_MIN, options.feedBytesMax()) < configuredMax;
     }
 
-    /** Returns the limit for a feed that has this size now. */
-    long limit(long keptBytes) {
-        long fitting = share(keptBytes);
-        return Math.max(
-                restoredBytes, configuredMin < configuredMax ? Math.min(configuredMax, fitting) : configuredMin);
+    /**
+     * Returns the limit for a feed that has this size now.
+     *
+     * @param displacedBytes how much is on disk only because other feeds have taken the heap
+     */
+    long limit(long keptBytes, long displacedBytes) {
+        long ownMax = configuredMax + (isShared ? 0 : Math.min(displacedBytes, Long.MAX_VALUE - configuredMax));
+        return Math.max(restoredBytes, Math.min(ownMax, share(keptBytes, 1)));
     }
 
     /** Returns the limit for the spilled events of a state in the heap, which have this size now. */
     long spilledLimit(long spilledBytes) {
-        long fitting = share(SPILLED_COPIES * spilledBytes) / SPILLED_COPIES;
-        return hasDefaultFeedBytes && spilledBytes > 0 ? fitting : Long.MAX_VALUE;
+        return share(SPILLED_COPIES * spilledBytes, SPILLED_COPIES) / SPILLED_COPIES;
     }
 
     /** Returns whether other feeds leave this one less of the volume than it would always get alone. */
     boolean isScarce() {
-        return hasDefaultFeedBytes && share < DEFAULT_MIN;
+        return share < DEFAULT_MIN;
     }
 
-    private long share(long keptBytes) {
-        if (keptBytes == lastBytes) {
+    private long share(long keptBytes, int copies) {
+        if (!isShared || keptBytes == lastBytes) {
             return share;
         }
         disk.set(keptBytes);
         turnoverBytes += Math.abs(keptBytes - lastBytes);
         lastBytes = keptBytes;
-        if (turnoverBytes >= disk.equalPartOf(STEP_BYTES)) {
+        if (keptBytes == 0) {
+            share = Long.MAX_VALUE;
+        } else if (turnoverBytes >= disk.equalPartOf(STEP_BYTES)) {
             turnoverBytes = 0;
             long others = disk.bytesOfOthers();
-            long pool = Math.max(DEFAULT_MIN, availableBytes.getAsLong() / 4 + (others + keptBytes) / 4);
-            share = Math.max(pool - others, disk.equalPartOf(pool));
+            long quarter = availableBytes.getAsLong() / 4 + (others + keptBytes) / 4;
+            long pool = Math.max(DEFAULT_MIN, quarter);
+            long guaranteed = 3 * disk.equalPartOf(quarter) >= copies * DEFAULT_MIN ? copies * DEFAULT_MIN : 0;
+            share = Math.max(guaranteed, Math.max(pool - others, disk.equalPartOf(pool)));
         }
         return share;
     }

@@ -35,9 +35,10 @@ class SpilledEventsTest {
     private final FeedBudget budget = FeedBudget.of(0);
     private final SharedBytes.Account others = budget.heap().open();
     private final List<FileChannel> files = new ArrayList<>();
-    private final EventStore store;
+    private EventStore store;
     private long freeBytes = 1L << 40;
     private boolean isFailing;
+    private int failures;
     private int last;
 
     @TempDir
@@ -45,18 +46,23 @@ class SpilledEventsTest {
 
     SpilledEventsTest() {
         others.set(budget.heapBytes());
-        ReplicaOptions options = ReplicaOptions.defaults();
+        store = open(ReplicaOptions.defaults(), OptionalLong.of(1 << 30));
+    }
+
+    private EventStore open(ReplicaOptions options, OptionalLong defaultBytes) {
         var retention = new RetentionBytes(
-                options,
-                OptionalLong.of(1 << 30),
-                () -> freeBytes,
-                budget.disk().open());
-        store = new EventStore(
-                "test", options, retention, budget, Host.system(), lane, () -> false, bytes -> newFile());
+                options, defaultBytes, () -> freeBytes, budget.disk().open());
+        return new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, bytes -> newFile());
+    }
+
+    private void reopen(ReplicaOptions.Builder options, OptionalLong defaultBytes) {
+        store.close();
+        store = open(options.build(), defaultBytes);
     }
 
     private FileChannel newFile() throws IOException {
         if (isFailing) {
+            failures++;
             throw new IOException("no space");
         }
         files.add(OverflowFiles.open(Files.createTempFile(directory, "events", null)));
@@ -120,6 +126,86 @@ class SpilledEventsTest {
     }
 
     @Test
+    void anExplicitLimitHoldsEvenIfItEqualsTheDefault() {
+        freeBytes = 1 << 20;
+        reopen(ReplicaOptions.builder().feedBytesMax(16 << 20), OptionalLong.of(16 << 20));
+        emit(600);
+
+        assertThat(readAll()).isEqualTo(600);
+    }
+
+    @Test
+    void anExplicitRetentionHoldsOnASmallVolume() {
+        freeBytes = 1 << 20;
+        reopen(ReplicaOptions.builder().feedRetentionBytes(1 << 30), OptionalLong.empty());
+        emit(600);
+
+        assertThat(readAll()).isEqualTo(600);
+    }
+
+    @Test
+    void eventsWithoutRoomInTheHeapDoNotUseUpAnExplicitRetention() {
+        reopen(ReplicaOptions.builder().feedRetentionBytes(1 << 20), OptionalLong.empty());
+        store.moveTo(new MemoryRows());
+        emit(400);
+        store.dropExpired(0);
+
+        assertThat(readAll() * EVENT_BYTES / 1_024).isBetween(5_000L, 5_400L);
+    }
+
+    @Test
+    void eachFeedKeepsFeedBytesMaxIfTheVolumeHasRoomForAll() {
+        freeBytes = 200 << 20;
+        for (int i = 0; i < 7; i++) {
+            budget.disk().open().set(48 << 20);
+        }
+        emit(800);
+
+        assertThat(readAll()).isEqualTo(800);
+    }
+
+    @Test
+    void aStartKeepsTheEventsThatItMovesToTheDisk() {
+        others.set(0);
+        emit(150);
+        SnapshotHeader header =
+                SnapshotHeader.newBuilder().setFeed(store.capture()).build();
+        others.set(budget.heapBytes());
+        freeBytes = 1 << 20;
+        for (int i = 0; i < 63; i++) {
+            budget.disk().open().set(1 << 20);
+        }
+
+        store.restore(header, last, new MemoryRows());
+        store.completeRestore();
+        store.dropExpired(0);
+
+        assertThat(readAll()).isEqualTo(150);
+    }
+
+    @Test
+    void aStateMachineThatSetsTheInterruptFlagClosesNoFile() {
+        emit(20);
+        Thread.currentThread().interrupt();
+        try {
+            emit(1);
+            assertThat(readAll()).isEqualTo(21);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void aFailingFileIsNotRetriedForEachSmallEvent() {
+        isFailing = true;
+        for (int index = 1; index <= 10_000; index++) {
+            store.add(index, 0, List.of(Bytes.ofLong(index)), index);
+        }
+
+        assertThat(failures).isBetween(1, 100);
+    }
+
+    @Test
     void eventsStayInTheHeapWhileFilesFail() {
         isFailing = true;
         emit(20);
@@ -163,7 +249,7 @@ class SpilledEventsTest {
         var in = new ByteArrayInputStream(out.toByteArray());
         SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
         store.restore(header, 50, null);
-        store.evict();
+        store.completeRestore();
         last = 50;
         assertThat(in).isEmpty();
         assertThat(header.getDigest()).isEqualTo(7);
