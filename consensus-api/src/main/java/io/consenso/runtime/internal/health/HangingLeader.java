@@ -96,13 +96,13 @@ public final class HangingLeader extends LoopTask {
         if (hasAsked && progress.successor().isPresent()) {
             // Commands wait during an attempt, so one that fails is not repeated at once.
             retryAt = nowNanos + loop.setup().timeoutNanos() + firstGraceNanos;
-            LOG.warn(
-                    "{}: hands leadership over to {}, because {}",
-                    loop.context().name(),
-                    progress.successor().get(),
-                    ability.suspendedSince() == NEVER
-                            ? "the state machine or a callback hangs; take a thread dump"
-                            : "it may not serve clients now");
+            // A suspension is part of a normal start. The owner reports one that lasts.
+            if (ability.suspendedSince() == NEVER) {
+                LOG.warn(
+                        "{}: hands leadership over to {}, because the state machine or a callback hangs; take a thread dump",
+                        loop.context().name(),
+                        progress.successor().get());
+            }
         }
         hasAsked = false;
         if (progress.leader().isPresent()) {
