@@ -178,6 +178,11 @@ public final class NodeAccess {
         return resources.log().hasFailed();
     }
 
+    /** Returns the data of a group whose replica does not run. */
+    public StoredGroup stored(String group) {
+        return new StoredGroup(resources.storage(), group);
+    }
+
     /** Lets the replica close without a snapshot, because its data is about to be deleted. */
     public void skipLastSnapshot(Replica replica) {
         replica.skipLastSnapshot();

@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
 import io.consenso.Internal;
 import io.consenso.engine.EngineFactory;
 import io.consenso.internal.LengthPrefixed;
@@ -18,11 +19,13 @@ import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reads the data of a group from a storage that no node uses, for tools. Changes nothing. */
+/** Reads the data of a group whose replica does not run. Changes nothing. */
 @Internal
 public final class StoredGroup {
     private static final long READ_BYTES = 1 << 20;
@@ -72,6 +75,33 @@ public final class StoredGroup {
      */
     public SurvivingReplica survivorWithoutAsking(Node node, EngineFactory<?> engine) {
         return new SurvivingReplica(node, group, engine, false);
+    }
+
+    /**
+     * Returns whether the data can be from before a change of the members. That rules out a backup, another group or
+     * history, and later members.
+     *
+     * @param changed the group that has committed the change
+     */
+    public boolean precedes(GroupIdentity changed, long membersIndex) throws IOException {
+        RuntimeState state = state();
+        Optional<SnapshotStore.Stored> snapshot = snapshots.latest();
+        if (storage.damage(group).isPresent()) {
+            return false;
+        } else if (!state.hasGroup()) {
+            return !state.getRestored() && snapshot.isEmpty() && log.lastIndex() == 0;
+        }
+        long historyId = histories().stream().reduce(0L, (earlier, later) -> later);
+        if (!changed.confirms(new GroupIdentity(state.getGroupId(), historyId))) {
+            return false;
+        }
+        Set<Entry.Kind> later = EnumSet.noneOf(Entry.Kind.class);
+        if (membersIndex < log.lastIndex()) {
+            forEach(membersIndex + 1, content -> later.add(content.entry().kind()));
+        }
+        long compacted = snapshot.map(stored -> stored.meta().membership().index())
+                .orElse(log.floor().index());
+        return compacted <= membersIndex && !later.contains(Entry.Kind.MEMBERSHIP);
     }
 
     private RuntimeState state() throws IOException {

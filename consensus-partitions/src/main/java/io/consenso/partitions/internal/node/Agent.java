@@ -269,12 +269,13 @@ final class Agent {
         }
         Optional<HeldReplica> running = ensureRunning(partition, mayFound);
         if (running.isEmpty()) {
-            return false;
+            // A copy that cannot load leaves between two attempts.
+            return duty != null && !isWanted && !loader.pending().contains(partition) && tryLeave(partition, duty);
         }
         HeldReplica held = running.get();
         Status status = held.replica().status();
         if (status.fault().isPresent()
-                && tryRestart(partition, held, status.fault().get(), duty == null || isWanted)) {
+                && tryRestart(partition, held, status.fault().get())) {
             return false;
         } else if (!inventory.partitions().contains(partition)) {
             // Rule 4: the replica gets no list, and so no data, while the report lacks it. The rest of the round may
@@ -288,26 +289,25 @@ final class Agent {
         if (partition != Names.DIRECTORY && held.serves() && status.fault().isEmpty()) {
             consumers.attach(partition, held);
         }
-        if (duty != null && !isWanted) {
-            return tryLeave(partition, held, duty);
-        }
         // A member may halt again while it applies its log, so it has recovered only when it is ready.
         if (status.fault().isEmpty()
                 && (held.phase() != Standing.Phase.MEMBER
                         || !inventory.unready().contains(partition))) {
             failures.remove(partition);
         }
+        if (duty != null && !isWanted) {
+            return tryLeave(partition, duty);
+        }
         boolean handsOver = duty != null && isAccepted && transfers.onDuty(duty, held.replica(), status);
         return isSettled && !handsOver && (duty == null || isAccepted);
     }
 
-    /** Starts a halted replica again if that is safe and due. One that leaves stays halted, so that it can be deleted. */
-    private boolean tryRestart(int partition, HeldReplica held, Throwable fault, boolean stays) {
+    /** Starts a halted replica again if that is safe and due. The successor of one that leaves may need it too. */
+    private boolean tryRestart(int partition, HeldReplica held, Throwable fault) {
         if (held.noteHalt()) {
             failures.add(partition, "it has halted: " + ForeignText.reason(fault));
         }
-        boolean restarts =
-                stays && failures.mayStart(partition) && held.mayRestartAfter(fault) && !replicas.isFatal(fault);
+        boolean restarts = failures.mayStart(partition) && held.mayRestartAfter(fault) && !replicas.isFatal(fault);
         if (restarts) {
             loadStored(partition);
         }
@@ -361,13 +361,10 @@ final class Agent {
     }
 
     private void loadStored(int partition) {
-        List<HeldReplica> halted = replicas.unload(partition).stream().toList();
+        replicas.unload(partition);
         reportNotStarted(partition, failures.contains(partition));
         due.add(partition);
-        loader.submit(partition, () -> {
-            HeldReplica.closeAll(halted);
-            return startReplica(partition, false);
-        });
+        loader.submit(partition, () -> startReplica(partition, false));
     }
 
     /** Runs on a lane of the loader. */
@@ -428,26 +425,35 @@ final class Agent {
         return isSettled;
     }
 
-    /** Deletes the replica if that is safe, and otherwise asks the members. Returns whether it is gone. */
-    private boolean tryLeave(int partition, HeldReplica held, Duty duty) throws IOException {
-        Located answer = answers.remove(partition);
-        if (DeletionGuard.mayDelete(held, duty, answer)) {
-            replicas.close(partition);
-            if (DeletionGuard.mayDelete(held, duty, answer)) {
-                desired.hold(inventory.members().filter(other -> other != partition));
-                replicas.delete(partition);
-                // Rule 4: only now does the report lack the partition.
-                inventory.remove(partition);
-                failures.remove(partition);
-                foreign.remove(partition);
-                return true;
-            }
+    /** Deletes the copy if that is safe, and otherwise asks the members. Returns whether it is gone. */
+    private boolean tryLeave(int partition, Duty duty) throws IOException {
+        if (closeForDeletion(partition, duty)) {
+            store.hold(store.record().getHeldList().stream().filter(other -> other != partition));
+            replicas.delete(partition);
+            // Rule 4: only now does the report lack the partition.
+            inventory.remove(partition);
+            failures.remove(partition);
+            foreign.remove(partition);
+            return true;
         } else if (!duty.getHoldersList().contains(self) && asked.add(partition)) {
             Packet.Builder question =
                     Packet.newBuilder().setLookup(Lookup.newBuilder().setPartition(partition));
             duty.getHoldersList().forEach(holder -> channel.send(PeerId.of(holder), question));
         }
         return false;
+    }
+
+    /** Returns whether the copy may be deleted. Its replica is closed then. */
+    private boolean closeForDeletion(int partition, Duty duty) throws IOException {
+        Located answer = answers.remove(partition);
+        HeldReplica held = replicas.all().get(partition);
+        if (held == null) {
+            return answer != null && DeletionGuard.mayDelete(replicas.stored(partition), self, duty, answer);
+        } else if (!DeletionGuard.mayDelete(held, duty, answer)) {
+            return false;
+        }
+        replicas.close(partition);
+        return DeletionGuard.mayDelete(held, duty, answer);
     }
 
     /** Waits for a deletion in progress, and for a limited time for starts. Then closes the replicas. */

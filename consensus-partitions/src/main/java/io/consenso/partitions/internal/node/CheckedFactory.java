@@ -25,6 +25,7 @@ public final class CheckedFactory {
     private final Optional<Factory<ReplicaListener>> listeners;
     private final List<WeakReference<ReplicatedState>> created = new ArrayList<>();
     private volatile Optional<Call> running = Optional.empty();
+    private volatile boolean isClosed;
 
     /** Completes when the latest call has ended. Unlike a lock, it lets a simulated host run other tasks meanwhile. */
     private final AtomicReference<CompletableFuture<Boolean>> lastTurn =
@@ -89,7 +90,10 @@ public final class CheckedFactory {
         }
         try {
             running = Optional.of(new Call(partition, host.nanoTime()));
-            return factory.create(partition);
+            requireOpen();
+            T part = factory.create(partition);
+            requireOpen();
+            return part;
         } catch (IOException | RuntimeException e) {
             throw e;
         } catch (Throwable t) {
@@ -98,6 +102,17 @@ public final class CheckedFactory {
             running = Optional.empty();
             turn.complete(true);
         }
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("the partitions are closed");
+        }
+    }
+
+    /** Fails the calls that still wait or run, so that their replicas never start. */
+    void close() {
+        isClosed = true;
     }
 
     /** Returns a line for operators if a call blocks. */

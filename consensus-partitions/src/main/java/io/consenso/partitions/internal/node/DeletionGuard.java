@@ -11,6 +11,8 @@ import io.consenso.partitions.proto.Holding;
 import io.consenso.partitions.proto.Located;
 import io.consenso.partitions.proto.Members;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.StoredGroup;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Rule 3: a node deletes a replica only if it is empty, or if a member of the partition has committed members without it. */
@@ -30,6 +32,22 @@ final class DeletionGuard {
         return phase != Standing.Phase.RESTORED && answer != null && isProof(answer, held.replica(), duty);
     }
 
+    /** Returns whether a copy that does not run may be deleted. Its storage tells what its replica would. */
+    static boolean mayDelete(StoredGroup stored, String self, Duty duty, Located answer) throws IOException {
+        Holding reported = answer.getHolding();
+        return showsRemoval(answer, self, duty)
+                && stored.precedes(
+                        Identities.decode(reported.getIdentity()),
+                        reported.getMembers().getIndex());
+    }
+
+    private static boolean showsRemoval(Located answer, String self, Duty duty) {
+        return duty.hasIdentity()
+                && Identities.confirms(answer.getHolding().getIdentity(), duty.getIdentity())
+                && answer.getHolding().getMembers().getIndex() >= duty.getMembersIndex()
+                && excludes(answer, self);
+    }
+
     /** Returns whether the answer has committed members without this node. */
     static boolean excludes(Located answer, String self) {
         Members members = answer.getHolding().getMembers();
@@ -41,9 +59,7 @@ final class DeletionGuard {
     private static boolean isProof(Located answer, Replica replica, Duty duty) {
         Holding reported = answer.getHolding();
         GroupIdentity group = Identities.decode(reported.getIdentity());
-        boolean isSameGroup = duty.hasIdentity()
-                && group.confirms(Identities.decode(duty.getIdentity()))
-                && replica.identity().map(group::confirms).orElse(true);
+        boolean isSameGroup = replica.identity().map(group::confirms).orElse(true);
         Status own = replica.status();
         long index = reported.getMembers().getIndex();
         // The log of a former leader may end with a change that was never committed.
@@ -53,7 +69,6 @@ final class DeletionGuard {
                         && answer.getCommitIndex() >= own.commitIndex());
         return isSameGroup
                 && isNewer
-                && index >= duty.getMembersIndex()
-                && excludes(answer, replica.node().self().value());
+                && showsRemoval(answer, replica.node().self().value(), duty);
     }
 }

@@ -108,7 +108,7 @@ final class DesiredState {
     }
 
     /** Stores which copies the next start must find. A copy stays among them while it is not loaded. Lane only. */
-    void hold(Stream<Integer> members) throws IOException {
+    private void hold(Stream<Integer> members) throws IOException {
         Stream<Integer> unloaded = store.record().getHeldList().stream().filter(inventory::isNotStarted);
         store.hold(Stream.concat(members, unloaded).sorted());
     }

@@ -15,9 +15,11 @@ import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.StoredGroup;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +44,9 @@ final class LocalReplicas {
     private final ConcurrentNavigableMap<Integer, HeldReplica> running = new ConcurrentSkipListMap<>();
 
     private final Set<Integer> unloaded = ConcurrentHashMap.newKeySet();
+
+    /** The halted replicas that wait for their restart. Closing one may block, so the lane that restarts it does that. */
+    private final Map<Integer, HeldReplica> halted = new ConcurrentSkipListMap<>();
 
     /** The nodes of this set. Without {@code servesClients}, they are the only clients. */
     private final Set<PeerId> nodes = ConcurrentHashMap.newKeySet();
@@ -86,10 +91,10 @@ final class LocalReplicas {
         return unloaded;
     }
 
-    /** Marks a stored copy as not running. Returns its halted replica, if any, which the caller must close. */
-    Optional<HeldReplica> unload(int partition) {
+    /** Marks a stored copy as not running. The next {@link #start} closes its halted replica, if any. */
+    void unload(int partition) {
         unloaded.add(partition);
-        return Optional.ofNullable(running.remove(partition));
+        Optional.ofNullable(running.remove(partition)).ifPresent(held -> halted.put(partition, held));
     }
 
     /** Adds a replica that has started. Returns whether its copy was {@linkplain #unloaded unloaded}. */
@@ -111,6 +116,7 @@ final class LocalReplicas {
      * @param onChange runs when the role, the leader or the members of the replica change
      */
     HeldReplica start(int partition, boolean mayFound, Runnable onChange) throws IOException {
+        HeldReplica.closeAll(Stream.ofNullable(halted.remove(partition)).toList());
         boolean isDirectory = partition == Names.DIRECTORY;
         String group = settings.group(partition);
         Replica.Builder replica = node.replica(group)
@@ -156,14 +162,22 @@ final class LocalReplicas {
         HeldReplica.closeAll(Stream.ofNullable(running.remove(partition)).toList());
     }
 
+    StoredGroup stored(int partition) {
+        return access.stored(settings.group(partition));
+    }
+
     void delete(int partition) throws IOException {
         node.removeGroup(settings.group(partition));
+        unloaded.remove(partition);
         LOG.info("{}/{}: has deleted its copy of {}", settings.names().set(), node.self(), Names.describe(partition));
     }
 
     void closeAll() {
-        List<HeldReplica> all = List.copyOf(running.values());
+        factory.close();
+        List<HeldReplica> all = Stream.concat(running.values().stream(), halted.values().stream())
+                .toList();
         running.clear();
+        halted.clear();
         HeldReplica.closeAll(all);
     }
 

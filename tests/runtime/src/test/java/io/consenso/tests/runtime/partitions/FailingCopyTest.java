@@ -4,17 +4,27 @@ package io.consenso.tests.runtime.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.consenso.CommandContext;
+import io.consenso.GroupIdentity;
 import io.consenso.Role;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.StoredGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Copies that cannot load, load slowly or halt. The hooks get the node and the partition. */
 @Tag("slow")
@@ -30,8 +40,12 @@ class FailingCopyTest extends PartitionedTest {
     private int loading;
 
     private void found(int count) {
+        found(count, 3);
+    }
+
+    private void found(int count, int copies) {
         prepare(count);
-        cluster.settings = (node, builder) -> builder.stateMachine(partition -> {
+        cluster.settings = (node, builder) -> builder.copies(copies).stateMachine(partition -> {
             onCreate.accept(node, partition);
             return new Tally() {
                 @Override
@@ -47,7 +61,7 @@ class FailingCopyTest extends PartitionedTest {
                 }
             };
         });
-        cluster.found(1, 2, 3);
+        cluster.found(IntStream.rangeClosed(1, copies).toArray());
         addToAll(cluster.member(1), 1);
         cluster.run(300);
         for (int node : cluster.running()) {
@@ -82,6 +96,151 @@ class FailingCopyTest extends PartitionedTest {
     private void restart(int... nodes) {
         cluster.crash(nodes);
         cluster.boot(nodes);
+    }
+
+    private static List<String> warningsDuring(Runnable action) {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.consenso");
+        Level before = logger.getLevel();
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try {
+            action.run();
+        } finally {
+            logger.setLevel(before);
+            logger.detachAppender(log);
+        }
+        return log.list.stream()
+                .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
+    }
+
+    private void awaitDeletion(String line) {
+        cluster.simulation.runUntil(() -> cluster.deletions().contains(line), Duration.ofSeconds(20));
+        assertThat(cluster.deletions()).as(cluster::describe).contains(line);
+    }
+
+    @Test
+    void aRollingRestartLogsNoWarning() {
+        found(2);
+        onRestore = (node, partition) -> cluster.node(node).takes(Duration.ofSeconds(partition));
+        assertThat(warningsDuring(() -> List.of(1, 2, 3).forEach(node -> {
+                    cluster.await(cluster.stop(node));
+                    cluster.run(100);
+                    cluster.boot(node);
+                    cluster.awaitReady(node);
+                    addToAll(cluster.member(node), node + 1L);
+                })))
+                .isEmpty();
+    }
+
+    @Test
+    void aReplacedCopyThatCannotLoadIsDeleted() {
+        found(2);
+        onRestore = inFirstPartition(List.of(1), FailingCopyTest::misread);
+        restart(1);
+        cluster.want(2, 3, 4);
+        cluster.boot(4);
+        awaitDeletion("n1 orders.0-of-2");
+        cluster.await(cluster.stop(1));
+        assertThat(cluster.warnings()).noneMatch(line -> line.contains("stops before"));
+        addToAll(cluster.member(4), 2);
+    }
+
+    @Test
+    void aReplacedCopyThatCannotLoadIsKeptIfItIsABackup() {
+        found(2);
+        byte[] backup = cluster.backup(0);
+        cluster.offline(1, storage -> storage.removeGroup(cluster.group(0)));
+        cluster.restore(1, 0, backup);
+        onCreate = inFirstPartition(List.of(1), FailingCopyTest::overflow);
+        cluster.want(2, 3, 4);
+        cluster.boot(1, 4);
+        cluster.awaitPlacement(
+                placement -> holders(placement).stream().noneMatch(nodes -> nodes.contains(PartitionedCluster.n(1))));
+        cluster.run(4_000);
+        assertThat(cluster.deletions()).contains("n1 orders.1-of-2").doesNotContain("n1 orders.0-of-2");
+    }
+
+    @Test
+    void aLeavingCopyThatHaltsStartsAgainForItsSuccessor() {
+        found(2, 1);
+        onCreate = (node, partition) -> overflow();
+        cluster.want(2);
+        cluster.boot(2);
+        awaitAdvice(2, "2 copies have failed");
+        onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
+        var unused = cluster.member(1).add(0);
+        cluster.runUntil(() -> failures > 0);
+        onApply = NOTHING;
+        onCreate = NOTHING;
+        awaitDeletion("n1 orders.0-of-2");
+        assertThat(cluster.await(cluster.member(2).read(0))).isEqualTo(2);
+    }
+
+    @Test
+    void storedDataPrecedesOnlyTheLaterChangesOfItsOwnHistory() {
+        found(1);
+        cluster.found(new int[] {1, 2, 4}, 4);
+        Replica copy = cluster.on(1).replicas().values().iterator().next();
+        GroupIdentity own = copy.identity().orElseThrow();
+        long index = copy.status().membership().index();
+        // The change is only in the log of n1, but in the last snapshot of n2.
+        cluster.await(cluster.stop(2));
+        for (int node : List.of(1, 2)) {
+            cluster.offline(node, storage -> {
+                StoredGroup stored = new StoredGroup(storage, cluster.group(0));
+                assertThat(stored.precedes(own, index)).isTrue();
+                assertThat(stored.precedes(own, index - 1)).isFalse();
+                assertThat(stored.precedes(new GroupIdentity(own.groupId(), 7), index))
+                        .isFalse();
+                assertThat(stored.precedes(new GroupIdentity(7, 0), index)).isFalse();
+            });
+        }
+    }
+
+    @Test
+    void aConsumerContinuesAfterItsCopyHasRestarted() {
+        found(2, 1);
+        List<Long> handled = new ArrayList<>();
+        cluster.on(1).typed(Tally.SCHEMA).consumeAll("mail", event -> handled.add(event.value()));
+        cluster.run(500);
+        addToAll(cluster.member(1), 2);
+        cluster.until(() -> handled.contains(2L));
+        onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
+        var unused = cluster.member(1).add(0);
+        cluster.runUntil(() -> failures > 0);
+        onApply = NOTHING;
+        cluster.awaitSettled();
+        assertThat(cluster.await(cluster.member(1).add(0))).isEqualTo(4);
+        cluster.run(1_000);
+        assertThat(handled).endsWith(3L, 4L);
+    }
+
+    @Test
+    void closeEndsTheCopiesThatWaitForTheirRestart() {
+        found(6, 1);
+        onApply = (node, partition) -> overflow();
+        onCreate = (node, partition) -> {
+            inFactory++;
+            hang();
+        };
+        onRestore = (node, partition) -> loading++;
+        for (int partition = 0; partition < 5; partition++) {
+            var unused = cluster.member(1).add(partition);
+        }
+        cluster.run(1_500);
+        var node = cluster.on(1).directory().orElseThrow().node();
+        cluster.node(1).run(cluster.on(1)::close);
+        cluster.run(12_000);
+        assertThat(node.groups()).isEmpty();
+
+        released.complete(true);
+        cluster.run(1_000);
+        assertThat(inFactory).isEqualTo(1);
+        assertThat(loading).isZero();
     }
 
     @Test
@@ -198,9 +357,10 @@ class FailingCopyTest extends PartitionedTest {
         onRestore = inFirstPartition(List.of(1), this::hang);
         cluster.crash(1, 3);
         cluster.boot(1, 2);
-        cluster.until(() -> cluster.running().contains(2)
-                && cluster.on(2).replicas().values().stream()
-                        .anyMatch(copy -> copy.status().role() == Role.LEADER));
+        assertThat(warningsDuring(() -> cluster.until(() -> cluster.running().contains(2)
+                        && cluster.on(2).replicas().values().stream()
+                                .anyMatch(copy -> copy.status().role() == Role.LEADER))))
+                .noneMatch(line -> line.contains("hands leadership over"));
         assertThat(cluster.await(cluster.member(2).add(1))).isEqualTo(3);
         assertThat(cluster.running()).containsExactly(2);
     }
