@@ -18,7 +18,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
-import io.consenso.partitions.internal.node.CheckedFactory;
+import io.consenso.partitions.internal.load.CheckedFactory;
 import io.consenso.partitions.internal.node.PartitionNode;
 import io.consenso.partitions.proto.Layout;
 import io.consenso.runtime.Node;

@@ -13,6 +13,8 @@ import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.load.CopyFailures;
+import io.consenso.partitions.internal.load.ReplicaLoader;
 import io.consenso.partitions.proto.Assignment;
 import io.consenso.partitions.proto.Confirmation;
 import io.consenso.partitions.proto.Conflict;
@@ -72,7 +74,7 @@ final class Agent {
     private final LeadershipTransfers transfers;
     private final DesiredState desired;
     private final Inventory inventory;
-    private final ReplicaLoader loader;
+    private final ReplicaLoader<HeldReplica> loader;
     private final CopyFailures failures;
     private final NamedConsumers consumers = new NamedConsumers();
     private final Set<Integer> due = new ConcurrentSkipListSet<>();
@@ -96,7 +98,7 @@ final class Agent {
         host = node.host();
         self = node.self().value();
         lane = Surroundings.capture().around(host.lane(settings.names().set() + "-replicas"));
-        loader = new ReplicaLoader(settings, host, this::wake);
+        loader = new ReplicaLoader<>(settings, host, this::wake, late -> HeldReplica.closeAll(List.of(late)));
         failures = new CopyFailures(settings, host);
         transfers = new LeadershipTransfers(settings, host, () -> lane.defer(this::continueTransfers));
         inventory = new Inventory(host.random().nextLong());
@@ -117,9 +119,12 @@ final class Agent {
             loader.problem()
                     .ifPresent(problem -> LOG.warn("{}/{}: {}", settings.names().set(), self, problem));
         }
-        List<ReplicaLoader.Result> results = takeLoaded();
-        CopyFailures.throwIfOfNode(
-                results, !needsAll && !store.foundAtStart().tailSet(0).stream().allMatch(failures::contains));
+        List<ReplicaLoader.Result<HeldReplica>> results = takeLoaded();
+        boolean mayFailAlone =
+                !needsAll && !store.foundAtStart().tailSet(0).stream().allMatch(failures::contains);
+        for (ReplicaLoader.Result<HeldReplica> result : results) {
+            CopyFailures.throwIfOfNode(result.failure(), mayFailAlone);
+        }
         replicas.all()
                 .forEach((partition, held) ->
                         observe(partition, held, held.replica().status()));
@@ -375,9 +380,9 @@ final class Agent {
         return held;
     }
 
-    private List<ReplicaLoader.Result> takeLoaded() {
-        List<ReplicaLoader.Result> results = loader.takeResults();
-        for (ReplicaLoader.Result result : results) {
+    private List<ReplicaLoader.Result<HeldReplica>> takeLoaded() {
+        List<ReplicaLoader.Result<HeldReplica>> results = loader.takeResults();
+        for (ReplicaLoader.Result<HeldReplica> result : results) {
             int partition = result.partition();
             due.add(partition);
             if (result.failure() != null) {

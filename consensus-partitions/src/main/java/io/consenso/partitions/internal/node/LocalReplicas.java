@@ -10,6 +10,7 @@ import io.consenso.internal.advice.LogsLeaders;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.internal.directory.DirectoryMachine;
+import io.consenso.partitions.internal.load.CheckedFactory;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;

@@ -9,6 +9,7 @@ import io.consenso.Standing;
 import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.load.CheckedFactory;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.NodeRecord;
 import java.util.HashSet;

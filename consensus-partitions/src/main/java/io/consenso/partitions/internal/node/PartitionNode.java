@@ -14,6 +14,7 @@ import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.load.CheckedFactory;
 import io.consenso.partitions.internal.route.OwnReplicas;
 import io.consenso.partitions.internal.route.Router;
 import io.consenso.partitions.proto.Packet;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.partitions.internal.node;
+package io.consenso.partitions.internal.load;
 
 import io.consenso.ForeignText;
 import io.consenso.partitions.internal.base.Settings;
@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Knows which copies have failed, and when each may start again. The lane of the agent changes it; any thread reads. */
-final class CopyFailures {
+public final class CopyFailures {
     private static final Logger LOG = ForeignText.logger(CopyFailures.class);
 
     private final Settings settings;
@@ -27,28 +28,25 @@ final class CopyFailures {
 
     private record Backoff(long delayNanos, long untilNanos) {}
 
-    CopyFailures(Settings settings, Host host) {
+    public CopyFailures(Settings settings, Host host) {
         this.settings = settings;
         this.host = host;
     }
 
     /**
-     * Throws the first failure that concerns the whole node, such as a wrong engine.
+     * Throws the failure if it concerns the whole node, such as a wrong engine.
      *
      * @param mayFailAlone false if each failure concerns the whole node
      */
-    static void throwIfOfNode(List<ReplicaLoader.Result> results, boolean mayFailAlone) throws IOException {
-        for (ReplicaLoader.Result result : results) {
-            Throwable failure = result.failure();
-            if (failure == null || (mayFailAlone && !isOfConfiguration(failure))) {
-                continue;
-            } else if (failure instanceof RuntimeException unchecked) {
-                throw unchecked;
-            } else if (failure instanceof Error error) {
-                throw error;
-            }
-            throw failure instanceof IOException checked ? checked : new IOException(failure);
+    public static void throwIfOfNode(@Nullable Throwable failure, boolean mayFailAlone) throws IOException {
+        if (failure == null || (mayFailAlone && !isOfConfiguration(failure))) {
+            return;
+        } else if (failure instanceof RuntimeException unchecked) {
+            throw unchecked;
+        } else if (failure instanceof Error error) {
+            throw error;
         }
+        throw failure instanceof IOException checked ? checked : new IOException(failure);
     }
 
     /** An exception with an explanation comes from a state machine that reads its data, whatever its class. */
@@ -59,7 +57,7 @@ final class CopyFailures {
     }
 
     /** Records a failure, and logs the stack trace of the first one in a row. */
-    void add(int partition, Throwable failure) {
+    public void add(int partition, Throwable failure) {
         if (!contains(partition)) {
             LOG.warn("{}: the copy on this node has failed", settings.group(partition), failure);
         }
@@ -72,7 +70,7 @@ final class CopyFailures {
     }
 
     /** Records a failure. The delay doubles, unless the copy had recovered for some time. */
-    void add(int partition, String reason) {
+    public void add(int partition, String reason) {
         long nowNanos = host.nanoTime();
         long longest = 4 * settings.graceNanos();
         Backoff last = backoffs.get(partition);
@@ -83,22 +81,22 @@ final class CopyFailures {
         reasons.put(partition, reason);
     }
 
-    void remove(int partition) {
+    public void remove(int partition) {
         reasons.remove(partition);
     }
 
-    boolean contains(int partition) {
+    public boolean contains(int partition) {
         return reasons.containsKey(partition);
     }
 
-    /** Lane only. */
-    boolean mayStart(int partition) {
+    /** Returns whether the delay after the last failure has passed. Lane only. */
+    public boolean mayStart(int partition) {
         Backoff backoff = backoffs.get(partition);
         return backoff == null || host.nanoTime() - backoff.untilNanos() >= 0;
     }
 
     /** Returns a line for operators about the failed copies that pass the test. */
-    Optional<String> problem(IntPredicate isIncluded) {
+    public Optional<String> problem(IntPredicate isIncluded) {
         List<Map.Entry<Integer, String>> all = reasons.entrySet().stream()
                 .filter(each -> isIncluded.test(each.getKey()))
                 .toList();

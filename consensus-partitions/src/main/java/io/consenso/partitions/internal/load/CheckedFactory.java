@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.partitions.internal.node;
+package io.consenso.partitions.internal.load;
 
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
@@ -60,16 +60,16 @@ public final class CheckedFactory {
         this.listeners = listeners;
     }
 
-    EngineFactory<?> engine() {
+    public EngineFactory<?> engine() {
         return engine;
     }
 
-    Optional<ReplicaListener> listener(int partition) throws IOException {
+    public Optional<ReplicaListener> listener(int partition) throws IOException {
         return listeners.isPresent() ? Optional.of(call(partition, listeners.get())) : Optional.empty();
     }
 
     /** Refuses an object that a replica has had, because the next one would apply its log on top of that state. */
-    ReplicatedState machine(int partition) throws IOException {
+    public ReplicatedState machine(int partition) throws IOException {
         return call(partition, same -> requireNew(machines.create(partition)));
     }
 
@@ -111,12 +111,12 @@ public final class CheckedFactory {
     }
 
     /** Fails the calls that still wait or run, so that their replicas never start. */
-    void close() {
+    public void close() {
         isClosed = true;
     }
 
     /** Returns a line for operators if a call blocks. */
-    Optional<String> problem() {
+    public Optional<String> problem() {
         return running.filter(call -> host.nanoTime() - call.beganNanos() > settings.graceNanos())
                 .map(call -> "the factory blocks for " + settings.group(call.partition())
                         + ", so no other copy starts here; take a thread dump");

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.partitions.internal.node;
+package io.consenso.partitions.internal.load;
 
 import io.consenso.ForeignText;
 import io.consenso.partitions.internal.base.Names;
@@ -19,11 +19,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Starts a few replicas at a time, each on a lane of its own, because loading a state may take any time. Thread-safe. */
-final class ReplicaLoader {
+public final class ReplicaLoader<T> {
     private static final Logger LOG = ForeignText.logger(ReplicaLoader.class);
 
     /** Each load needs memory, and all share one disk. */
@@ -35,6 +36,7 @@ final class ReplicaLoader {
     private final Settings settings;
     private final Host host;
     private final Runnable onResult;
+    private final Consumer<T> discard;
     private final Surroundings surroundings = Surroundings.capture();
     private final SortedSet<Integer> pending = new ConcurrentSkipListSet<>();
 
@@ -42,29 +44,28 @@ final class ReplicaLoader {
     private final Map<Integer, Long> beganNanos = new ConcurrentSkipListMap<>();
 
     // Guarded by this.
-    private final NavigableMap<Integer, Load> queue = new TreeMap<>();
-    private final SortedMap<Integer, Result> results = new TreeMap<>();
+    private final NavigableMap<Integer, Load<T>> queue = new TreeMap<>();
+    private final SortedMap<Integer, Result<T>> results = new TreeMap<>();
     private CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
     private boolean isClosed;
 
-    interface Load {
-        HeldReplica run() throws IOException;
+    public interface Load<T> {
+        T run() throws IOException;
     }
 
     /** Has either the replica or the failure. */
-    record Result(
-            int partition,
-            @Nullable HeldReplica held,
-            @Nullable Throwable failure) {}
+    public record Result<T>(
+            int partition, @Nullable T held, @Nullable Throwable failure) {}
 
-    ReplicaLoader(Settings settings, Host host, Runnable onResult) {
+    public ReplicaLoader(Settings settings, Host host, Runnable onResult, Consumer<T> discard) {
         this.settings = settings;
         this.host = host;
         this.onResult = onResult;
+        this.discard = discard;
     }
 
     /** Queues the load of a partition that is not pending. */
-    synchronized void submit(int partition, Load load) {
+    public synchronized void submit(int partition, Load<T> load) {
         pending.add(partition);
         queue.put(partition, load);
         if (idle.isDone()) {
@@ -74,10 +75,10 @@ final class ReplicaLoader {
     }
 
     /** Begins the loads for which there is room. The directory runs no code of the application, and never waits. */
-    synchronized void dispatch() {
+    public synchronized void dispatch() {
         while (!queue.isEmpty() && (queue.firstKey() == Names.DIRECTORY || hasRoom())) {
             int partition = queue.firstKey();
-            Load load = queue.firstEntry().getValue();
+            Load<T> load = queue.firstEntry().getValue();
             Host.Lane lane = surroundings.around(host.lane(settings.group(partition) + "-load"));
             lane.defer(() -> {
                 try (lane) {
@@ -93,23 +94,23 @@ final class ReplicaLoader {
         return beganNanos.size() < Math.min(LANES_MAX, PARALLEL_MAX + overdue().size());
     }
 
-    private static Result run(int partition, Load load) {
+    private Result<T> run(int partition, Load<T> load) {
         try {
-            return new Result(partition, load.run(), null);
+            return new Result<>(partition, load.run(), null);
         } catch (Throwable t) {
-            return new Result(partition, null, t);
+            return new Result<>(partition, null, t);
         }
     }
 
-    private void finish(Result result) {
+    private void finish(Result<T> result) {
         if (offer(result)) {
             onResult.run();
         } else if (result.held() != null) {
-            HeldReplica.closeAll(List.of(result.held()));
+            discard.accept(result.held());
         }
     }
 
-    private synchronized boolean offer(Result result) {
+    private synchronized boolean offer(Result<T> result) {
         beganNanos.remove(result.partition());
         if (isClosed) {
             return false;
@@ -123,19 +124,19 @@ final class ReplicaLoader {
     }
 
     /** Returns a view of the partitions that were submitted, and whose results are not taken yet. */
-    SortedSet<Integer> pending() {
+    public SortedSet<Integer> pending() {
         return pending;
     }
 
     /** Returns the partitions whose loads take so long that they may hang. */
-    List<Integer> overdue() {
+    public List<Integer> overdue() {
         return beganNanos.entrySet().stream()
                 .filter(began -> host.nanoTime() - began.getValue() > settings.graceNanos())
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    Optional<String> problem() {
+    public Optional<String> problem() {
         return Optional.of(overdue().stream().map(settings::group).toList())
                 .filter(groups -> !groups.isEmpty())
                 .map(groups ->
@@ -143,15 +144,15 @@ final class ReplicaLoader {
     }
 
     /** Returns the new results. The caller must close their replicas. */
-    synchronized List<Result> takeResults() {
-        List<Result> taken = new ArrayList<>(results.values());
+    public synchronized List<Result<T>> takeResults() {
+        List<Result<T>> taken = new ArrayList<>(results.values());
         results.keySet().forEach(pending::remove);
         results.clear();
         return taken;
     }
 
     /** Waits until each load has a result, but at most for this time. Returns whether they have. */
-    boolean await(long nanosMax) {
+    public boolean await(long nanosMax) {
         CompletableFuture<Boolean> all;
         synchronized (this) {
             all = idle;
@@ -162,8 +163,8 @@ final class ReplicaLoader {
         return all.isDone();
     }
 
-    /** Begins no further load, and waits for those in progress. One that ends later closes its replica. */
-    void close(long nanosMax) {
+    /** Begins no further load, and waits for those in progress. One that ends later discards its replica. */
+    public void close(long nanosMax) {
         synchronized (this) {
             queue.clear();
         }
