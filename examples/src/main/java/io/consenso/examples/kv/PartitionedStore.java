@@ -29,11 +29,14 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
@@ -47,17 +50,25 @@ final class PartitionedStore {
     private final LocalCopies copies;
     private final ClusterBus bus;
     private final Partitions partitions;
+    private final AtomicReference<Optional<Throwable>> lastHalt;
+    private final AtomicBoolean isEnding = new AtomicBoolean();
 
     /** The last empty command of each partition. Only the timer uses it. */
     private final Map<Integer, CompletableFuture<Bytes>> ticks = new HashMap<>();
 
     private boolean isWarm;
 
-    private PartitionedStore(KvNode.Settings settings, LocalCopies copies, ClusterBus bus, Partitions partitions) {
+    private PartitionedStore(
+            KvNode.Settings settings,
+            LocalCopies copies,
+            ClusterBus bus,
+            Partitions partitions,
+            AtomicReference<Optional<Throwable>> lastHalt) {
         this.settings = settings;
         this.copies = copies;
         this.bus = bus;
         this.partitions = partitions;
+        this.lastHalt = lastHalt;
     }
 
     /** Starts the partitions and the servers, and adds them to the parts. */
@@ -72,19 +83,24 @@ final class PartitionedStore {
                         WantedMembers.of(
                                 Addresses.formatPeers(settings.network().peers())),
                         AutopilotOptions.defaults()));
+        AtomicReference<Optional<Throwable>> lastHalt = new AtomicReference<>(Optional.empty());
         Partitions partitions = parts.add(flags.builder()
                 .engine(settings.engine())
                 .autopilot(members.options())
                 .stateMachine(partition -> {
-                    KvStore store = new KvStore(new SnapshotRoom(heapBytes, flags.count(), copies::heapBytes));
-                    copies.add(partition, store.gauges());
-                    return store;
+                    KvStore copy = new KvStore(new SnapshotRoom(heapBytes, flags.count(), copies::heapBytes));
+                    copies.add(partition, copy.gauges());
+                    return copy;
                 })
-                .listener(partition -> new Reporter(partition, copies))
+                .listener(partition -> new Reporter(partition, copies, lastHalt))
                 .start(node, bus.watch(members.wanted())));
-        new PartitionedStore(settings, copies, bus, partitions).serve(node, clients, parts);
+        PartitionedStore store = new PartitionedStore(settings, copies, bus, partitions, lastHalt);
+        store.serve(node, clients, parts);
         // They close first, so that the node serves while its copies move away.
-        return parts.add(partitions);
+        parts.add(partitions);
+        // Closed partitions are not live either, which must not change the exit code.
+        parts.<AutoCloseable>add(() -> store.isEnding.set(true));
+        return partitions;
     }
 
     private void serve(Node node, ClientMemory clients, Parts parts) throws IOException {
@@ -99,6 +115,15 @@ final class PartitionedStore {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         parts.<AutoCloseable>add(timer::shutdown);
         var unused = timer.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var unusedCheck = timer.scheduleWithFixedDelay(this::exitIfNotLive, 0, 1, TimeUnit.SECONDS);
+    }
+
+    /** A copy that halts usually fails alone. The health tells when the node needs a new process. */
+    private void exitIfNotLive() {
+        Optional<Throwable> cause = lastHalt.get();
+        if (cause.isPresent() && !partitions.health().isLive() && !isEnding.getAndSet(true)) {
+            KvNode.exitAfterHalt(cause.get());
+        }
     }
 
     private void tick() {
@@ -155,7 +180,8 @@ final class PartitionedStore {
     }
 
     /** Follows the replica of one partition. */
-    private record Reporter(int partition, LocalCopies copies) implements ReplicaListener {
+    private record Reporter(int partition, LocalCopies copies, AtomicReference<Optional<Throwable>> lastHalt)
+            implements ReplicaListener {
         @Override
         public void onRole(Role role, long epoch) {
             copies.setRole(partition, role, epoch);
@@ -163,7 +189,8 @@ final class PartitionedStore {
 
         @Override
         public void onHalted(Throwable cause) {
-            KvNode.exitAfterHalt(cause);
+            copies.setRole(partition, Role.FOLLOWER, 0);
+            lastHalt.set(Optional.of(cause));
         }
 
         @Override

@@ -126,6 +126,10 @@ final class ClusterNodes implements AutoCloseable {
                 usual.partitions());
     }
 
+    KvNode node(String id) {
+        return requireNonNull(running.get(id));
+    }
+
     void stop(String id) {
         requireNonNull(running.remove(id)).close();
     }

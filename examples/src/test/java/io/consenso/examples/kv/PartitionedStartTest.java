@@ -6,11 +6,15 @@ import static io.consenso.examples.kv.ClusterNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.consenso.engine.InvariantViolation;
 import io.consenso.examples.kv.internal.cluster.Slots;
 import io.consenso.examples.kv.internal.server.RespClient;
+import io.consenso.partitions.Partitions;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.assertj.core.extractor.Extractors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +69,24 @@ class PartitionedStartTest {
             nodes.stop("b");
             nodes.stop("c");
             await("no slots", () -> !nodes.call("a", Jedis::clusterNodes).contains(" 0-16383"));
+        }
+    }
+
+    @Test
+    void aHaltedCopyGivesUpItsSlotsAndTheNodeRunsOn() throws IOException, InterruptedException {
+        try (ClusterNodes nodes = new ClusterNodes(data, "--partitions=2", "--copies=1")) {
+            nodes.want(List.of("a"));
+            nodes.start("a");
+            await("all slots", () -> nodes.call("a", Jedis::clusterNodes).contains(" 0-16383"));
+            // No command makes the store fail.
+            Partitions partitions = (Partitions) Extractors.byName("partitions").apply(nodes.node("a"));
+            ReplicaLoop<?> loop = (ReplicaLoop<?>) Extractors.byName("running.loop")
+                    .apply(partitions.replicas().get(0));
+            loop.end().halt(new InvariantViolation("planted"));
+
+            await("half the slots", () -> nodes.call("a", Jedis::clusterNodes).endsWith("connected 8192-16383\n"));
+            assertThat(RespClient.exchange(nodes.port("a"), "INCR key\n")).isEqualTo(":1\r\n");
+            assertThat(nodes.status("a", "live")).isEqualTo(200);
         }
     }
 
