@@ -363,6 +363,14 @@ public final class Autopilot implements AutoCloseable {
                                         now, status.leader(), options.settleNanos(), source instanceof ApprovedMembers)
                                 .next()
                         : List.of(new BootstrapPlanner(now).next());
+                if (source instanceof ApprovedMembers && now.wanted().failure().isPresent()) {
+                    // A copy has no list while its node starts. The node itself warns of a silent directory.
+                    steps = steps.stream()
+                            .map(step -> step instanceof Step.Wait wait
+                                    ? Step.Wait.expected(wait.reason().text())
+                                    : step)
+                            .toList();
+                }
                 executor.take(steps, status, () -> isApproved(now), observedAtNanos);
                 executor.wakeIf(status.leader().filter(now::isGone).isPresent());
             }
