@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
 import io.consenso.Standing;
+import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.partitions.Placement;
 import io.consenso.testkit.simulation.FrameFilter;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -115,12 +117,15 @@ class PartitionLossTest extends PartitionedTest {
         prepare(2);
         cluster.found(1, 2, 3);
         addToAll(cluster.member(1), 1);
-        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
-            if (partition == 1) {
-                cluster.node(number).takes(Duration.ofSeconds(15));
+        cluster.storages = process -> new ForwardingStorage(process.storage()) {
+            @Override
+            public void removeGroup(String group) throws IOException {
+                if (cluster.deletions().size() == 1) {
+                    process.takes(Duration.ofSeconds(15));
+                }
+                super.removeGroup(group);
             }
-            return new Tally();
-        });
+        };
         cluster.wipe(3);
         cluster.boot(3);
         cluster.run(10_000);
