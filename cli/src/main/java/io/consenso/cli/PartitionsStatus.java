@@ -7,6 +7,7 @@ import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.cli.internal.Target;
 import io.consenso.partitions.PartitionCalls;
+import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.proto.Picture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ record PartitionsStatus(
         }
     }
 
-    record KeyRow(String key, int partition, String group) {}
+    record KeyRow(String key, int partition, String group, String hash) {}
 
     /** Returns this status with the partition of a key. That needs no directory. */
     PartitionsStatus withKey(String text) {
@@ -100,7 +101,7 @@ record PartitionsStatus(
             return this;
         }
         int number = PartitionCalls.partitionOf(Bytes.ofUtf8(text), partitions.size());
-        KeyRow row = new KeyRow(text, number, partitions.get(number).group());
+        KeyRow row = new KeyRow(text, number, partitions.get(number).group(), Layouts.HASH);
         return new PartitionsStatus(
                 group, members, copies, moves, advice, version, directory, partitions, movesPaused, placement, row);
     }
@@ -279,7 +280,8 @@ record PartitionsStatus(
         if (key != null) {
             String holders = holders(partitions.get(key.partition()));
             lines.add("The key '" + key.key() + "' belongs to " + key.group()
-                    + (holders.isEmpty() ? "" : ", on " + holders) + ".");
+                    + (holders.isEmpty() ? "" : ", on " + holders) + ", if the application calls of(key).");
+            lines.add("This does not hold if it maps keys by itself, as the key-value example does with Redis slots.");
         }
         return lines;
     }

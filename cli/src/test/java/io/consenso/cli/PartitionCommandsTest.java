@@ -141,6 +141,7 @@ class PartitionCommandsTest {
                         "moves are paused",
                         "Disk of c: ",
                         "iB free",
+                        "if the application calls of(key)",
                         "The key '123456789' belongs to " + group + ", on a");
         assertThat(nodes.placement().nodes().get(0).sizeBytes()).isPositive();
         assertThat(nodes.run(2, "resume-moves @a --group " + group)).contains("names one group");
