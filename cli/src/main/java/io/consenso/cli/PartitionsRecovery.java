@@ -67,17 +67,29 @@ record PartitionsRecovery(
                 SurvivingCopy.read(node, storage, group).ifPresent(own::add);
             }
             // A node that reaches a lost one takes no part, and so stops the others, too.
-            requireSilence(node.transport());
+            requireSilence(node.transport(), own);
             List<SurvivingCopy> all =
                     new CopyExchange(node.transport(), set, others, options).exchange(own, timeout, progress::step);
             // One may have returned during the wait.
-            requireSilence(node.transport());
+            requireSilence(node.transport(), all);
             return RecoveryPlan.ofAll(
                     set, all, peers.stream().map(PeerId::value).collect(Collectors.toSet()));
         }
     }
 
-    private void requireSilence(Transport transport) throws IOException {
+    /** Also tries the addresses in the logs, unless another node has them now, because the given ones may be wrong. */
+    private void requireSilence(Transport transport, List<SurvivingCopy> copies) throws IOException {
+        List<String> given = peers.stream()
+                .flatMap(peer -> transport.addressOf(peer).stream())
+                .toList();
+        for (PeerId peer : lost) {
+            List<String> stored = copies.stream()
+                    .map(copy -> copy.members().getOrDefault(peer.value(), ""))
+                    .filter(address -> !address.isEmpty() && !given.contains(address))
+                    .distinct()
+                    .toList();
+            transport.setAlternatives(peer, stored);
+        }
         progress.step("trying to reach " + lost);
         Map<PeerId, String> answering = transport.probe(lost, PROBE_TIMEOUT);
         if (!answering.isEmpty()) {

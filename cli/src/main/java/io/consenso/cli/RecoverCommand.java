@@ -45,7 +45,7 @@ final class RecoverCommand extends DirectoryCommand {
     private static final String USER_NAME = "${sys:user.name}";
     private static final String ONE_OR_ALL =
             ", with --group. Recover only those that have lost their majority. To find and"
-                    + " recover all of them, name the lost nodes with --lost, and run the command on all others at the same time";
+                    + " recover all of them, run 'consenso recover --lost IDS' on all surviving nodes at the same time";
 
     @Mixin
     private NetworkOptions network;

@@ -3,23 +3,36 @@
 package io.consenso.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.partitions.Placement;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
+import io.consenso.raft.RaftOptions;
+import io.consenso.spi.Log;
+import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.RocksStorage;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,10 +41,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("process")
 @Tag("long")
 class RecoverPartitionsTest {
+    private final Path directory;
     private final PartitionedNodes nodes;
     private final ExecutorService terminals = Executors.newCachedThreadPool();
 
     RecoverPartitionsTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
         nodes = new PartitionedNodes(directory);
     }
 
@@ -135,6 +150,81 @@ class RecoverPartitionsTest {
         nodes.await(4, "status @a", "Partitions 0-3: missing copies: 1");
         nodes.found("a", "b", "c");
         nodes.assertValues("c");
+    }
+
+    /** Returns a command for which only a has survived, with the address of a node in place of that of b. */
+    private String aloneWithAddressOf(String id) {
+        return "recover --yes --data DIR/a --lost b --peers a=" + nodes.address("a") + ",b=" + nodes.address(id);
+    }
+
+    private void foundPair() throws IOException {
+        nodes.copies = 2;
+        nodes.found("a", "b");
+    }
+
+    @Test
+    void aWrongAddressDoesNotHideANodeThatRuns() throws IOException {
+        foundPair();
+        nodes.stop("a", "b");
+
+        int port = Addresses.parse(nodes.address("b")).getPort();
+        try (ServerSocket running = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+            assertThat(nodes.run(1, aloneWithAddressOf("e")))
+                    .contains("something answers", ":" + running.getLocalPort());
+        }
+    }
+
+    @Test
+    void otherSettingsAreNoReasonToGiveUpACopy() throws IOException {
+        nodes.engine = Raft.engine(RaftOptions.builder().leaseReads(0.01).build());
+        foundPair();
+        nodes.stop("a", "b");
+
+        assertThat(nodes.run(aloneWithAddressOf("b")))
+                .contains("the group uses")
+                .doesNotContain("remove-group", "Done");
+        assertThat(nodes.exitCode).isNotZero();
+    }
+
+    @Test
+    void anOutvotedCopyDoesNotContinueAndARestoredOneStays(@TempDir Path backups) throws IOException {
+        foundPair();
+        Path backup = backups.resolve("all");
+        nodes.run(0, "backup " + backup + " @a");
+        nodes.stop("a", "b");
+        nodes.run(0, "remove-group orders.1-of-4 --data DIR/a --yes");
+        nodes.run(0, "restore " + backup + " --only 1 --data DIR/a --id a");
+        markOutvoted("a", "orders.0-of-4");
+
+        assertThat(nodes.run(aloneWithAddressOf("b")))
+                .contains("orders.0-of-4 is not recovered", "differs", "orders.2-of-4 continues on a")
+                .doesNotContain("orders.1-of-4");
+        assertThat(nodes.exitCode).isOne();
+    }
+
+    private void markOutvoted(String id, String group) throws IOException {
+        try (Storage storage = RocksStorage.at(directory.resolve(id)).open(PeerId.of(id))) {
+            ByteArrayOutputStream state = new ByteArrayOutputStream();
+            storage.log(group).hardState().orElseThrow().writeTo(state);
+            // An empty field 20, which is RuntimeState.verdict.
+            state.writeBytes(HexFormat.of().parseHex("a20100"));
+            Log.Batch batch = new Log.Batch(
+                    Optional.of(Bytes.wrap(state.toByteArray())), OptionalLong.empty(), List.of(), Optional.empty());
+            storage.write(List.of(new Storage.GroupBatch(group, batch)));
+        }
+    }
+
+    @Test
+    void theCommandsCompareTheirCopiesOverTls() throws IOException, InterruptedException {
+        Process certificates = new ProcessBuilder(
+                        "../examples/certificates", directory.resolve("tls").toString(), "a", "b")
+                .start();
+        assumeTrue(certificates.waitFor() == 0, "needs openssl");
+        foundPair();
+        nodes.stop("a", "b");
+
+        String command = commandOfThePage() + " --wait 60 --tls DIR/tls/";
+        assertThat(together(command + "a", command + "b")).allMatch(output -> output.startsWith("5 of 5 groups"));
     }
 
     /** A command that only the lost nodes have would be lost. */

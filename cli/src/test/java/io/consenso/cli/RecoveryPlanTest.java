@@ -3,12 +3,14 @@
 package io.consenso.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.cli.internal.RecoveryPlan;
 import io.consenso.cli.internal.SurvivingCopy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,8 @@ class RecoveryPlanTest {
         List<List<String>> quorums = Stream.of(voters.split(" ", -1))
                 .map(side -> side.chars().mapToObj(Character::toString).toList())
                 .toList();
-        return new SurvivingCopy(GROUP, node, 7, List.of(histories), voters.contains(node), quorums, log, null);
+        return new SurvivingCopy(
+                GROUP, node, 7, List.of(histories), voters.contains(node), Map.of(), quorums, log, null);
     }
 
     private static SurvivingCopy.LogEnd at(long epoch, long index) {
@@ -61,6 +64,45 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void laterEntriesDoNotMakeUpForGaps() {
+        SurvivingCopy complete = copy("b", "abcde", new SurvivingCopy.LogEnd(3, 9, 9, 0));
+        assertThat(plan(copy("a", "abcde", new SurvivingCopy.LogEnd(3, 20, 2, 7)), complete))
+                .contains("continues on b");
+        assertThat(plan(copy("a", "abcde", new SurvivingCopy.LogEnd(3, 10, 0, 7)), copy("b", "abcde", at(3, 9))))
+                .contains("continues on b");
+    }
+
+    @Test
+    void aLogThatLacksCommittedEntriesDoesNotSayWhoVotes() {
+        SurvivingCopy.LogEnd complete = new SurvivingCopy.LogEnd(3, 9, 9, 0);
+        SurvivingCopy withGaps = copy("a", "abc", new SurvivingCopy.LogEnd(3, 20, 2, 7));
+        assertThat(plan(withGaps, copy("d", "cde", complete), copy("e", "cde", complete)))
+                .isEmpty();
+    }
+
+    @Test
+    void theOperatorLearnsOfALeavingCopyThatIsAhead() {
+        assertThat(plan(copy("a", "bcd", at(1, 900)), copy("b", "abc", at(1, 5))))
+                .contains("is not recovered", "the copy on a");
+        assertThat(plan(copy("e", "bcd", at(1, 9)), copy("b", "bcd", at(1, 9)))).contains("continues on b");
+    }
+
+    @Test
+    void aLearnerMustTakePartBecauseItMayVoteByNow() {
+        SurvivingCopy stale = new SurvivingCopy(
+                GROUP,
+                "a",
+                7,
+                List.of(),
+                true,
+                Map.of("a", "", "b", "", "f", ""),
+                List.of(List.of("a", "b")),
+                at(1, 5),
+                null);
+        assertThatThrownBy(() -> plan(stale)).hasMessageStartingWith("[f] hold copies, too");
+    }
+
+    @Test
     void aRepetitionCompletesAnInterruptedRecovery() {
         assertThat(plan(copy("a", "a", at(4, 6), 1L), copy("b", "abcde", at(2, 9))))
                 .endsWith("before; its copies on [b] are moved aside");
@@ -76,7 +118,8 @@ class RecoveryPlanTest {
 
     @Test
     void aDamagedCopyMattersOnlyWithoutAMajority() {
-        SurvivingCopy damaged = new SurvivingCopy(GROUP, "c", 0, List.of(), false, List.of(), at(0, 0), "bad checksum");
+        SurvivingCopy damaged =
+                new SurvivingCopy(GROUP, "c", 0, List.of(), false, Map.of(), List.of(), at(0, 0), "bad checksum");
         assertThat(plan(damaged, copy("a", "abc", at(1, 5)))).contains("is not recovered", "bad checksum");
         assertThat(plan(damaged, copy("a", "abc", at(1, 5)), copy("b", "abc", at(1, 5))))
                 .isEmpty();

@@ -61,6 +61,11 @@ public final class StoredGroup {
         return state().getGroupId();
     }
 
+    /** Returns whether a majority has found that the state of this replica differs. */
+    public boolean isOutvoted() throws IOException {
+        return state().hasVerdict();
+    }
+
     /** Returns a random number for each restore and recovery that has led to the present history, the oldest first. */
     public List<Long> histories() throws IOException {
         return state().getGroup().getContinuationsList().stream()

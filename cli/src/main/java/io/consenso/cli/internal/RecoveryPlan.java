@@ -5,6 +5,7 @@ package io.consenso.cli.internal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,19 +37,19 @@ public record RecoveryPlan(
     private static final Comparator<SurvivingCopy> RECENCY = Comparator.comparing(
                     SurvivingCopy::log,
                     Comparator.comparingLong(SurvivingCopy.LogEnd::epoch)
-                            .thenComparingLong(SurvivingCopy.LogEnd::index)
-                            .thenComparingLong(log -> -log.missing()))
+                            .thenComparingLong(log -> log.index() - log.missing()))
+            .thenComparing(SurvivingCopy::isMember)
             .thenComparing(SurvivingCopy::node);
 
     /**
      * Plans for the directory and for each partition.
      *
      * @param nodes the nodes that have shown their copies, and those that are lost
-     * @throws IllegalStateException if a copy names another voter, which may have a majority that nobody has seen
+     * @throws IllegalStateException if a copy names another member, which may have newer data
      */
     public static List<RecoveryPlan> ofAll(String set, List<SurvivingCopy> copies, Set<String> nodes) {
         Set<String> unknown = new TreeSet<>();
-        copies.forEach(copy -> copy.quorums().forEach(unknown::addAll));
+        copies.forEach(copy -> unknown.addAll(copy.members().keySet()));
         unknown.removeAll(nodes);
         Map<String, List<SurvivingCopy>> byGroup = copies.stream().collect(Collectors.groupingBy(SurvivingCopy::group));
         List<Integer> counts = byGroup.keySet().stream()
@@ -90,49 +91,46 @@ public record RecoveryPlan(
                     group,
                     nodesOf(intact.stream()) + " have different groups or histories."
                             + " Run 'consenso remove-group' on the wrong ones, and repeat the command");
-        } else if (hasMajority(current)) {
+        } else if (hasMajority(current) || (copies.size() == 1 && copies.get(0).isBackup())) {
             return new RecoveryPlan(group, null, null, 0, nodesOf(replaced.stream()), null);
         }
         return copies.stream()
                 .filter(copy -> copy.problem() != null)
                 .min(RECENCY)
-                .map(copy -> refused(
-                        group,
-                        "the copy on " + copy.node() + " may be the most recent, but cannot be used: " + copy.problem()
-                                + ". To give it up, run 'consenso remove-group' there, and repeat the command"))
-                .orElseGet(() -> withMostRecent(group, current, copies));
+                .or(() -> mostRecent(current).filter(any -> current.stream().anyMatch(SurvivingCopy::isMember)))
+                .map(chosen -> continuedOn(chosen, copies))
+                .orElseGet(() -> refused(group, "no member has survived. Use 'consenso restore'"));
+    }
+
+    /** With Multi-Paxos, the log that ends last may have gaps where another one has committed entries. */
+    private static Optional<SurvivingCopy> mostRecent(List<SurvivingCopy> copies) {
+        return copies.stream()
+                .filter(copy -> copies.stream().allMatch(other -> copy.log().covers(other.log())))
+                .max(RECENCY);
     }
 
     /** The most recent log knows the voters. Another one may be left over from a move. */
     private static boolean hasMajority(List<SurvivingCopy> copies) {
         List<String> members = nodesOf(copies.stream().filter(SurvivingCopy::isMember));
-        return copies.stream()
-                .max(RECENCY)
+        return mostRecent(copies)
                 .filter(newest -> newest.quorums().stream()
                         .allMatch(voters ->
                                 2 * voters.stream().filter(members::contains).count() > voters.size()))
                 .isPresent();
     }
 
-    private static RecoveryPlan withMostRecent(String group, List<SurvivingCopy> current, List<SurvivingCopy> all) {
-        List<SurvivingCopy> members =
-                current.stream().filter(SurvivingCopy::isMember).toList();
-        long committed = members.stream()
-                .mapToLong(copy -> copy.log().committedIndex())
-                .max()
-                .orElse(0);
-        return members.stream()
-                // With Multi-Paxos, the log that ends last may have gaps where another one has committed entries.
-                .filter(copy -> copy.log().index() - copy.log().missing() >= committed)
-                .max(RECENCY)
-                .map(chosen -> new RecoveryPlan(
-                        group,
-                        chosen.node(),
-                        chosen.log().index(),
-                        chosen.log().missing(),
-                        nodesOf(all.stream().filter(copy -> !copy.equals(chosen))),
-                        null))
-                .orElseGet(() -> refused(group, "no member has survived. Use 'consenso restore'"));
+    private static RecoveryPlan continuedOn(SurvivingCopy chosen, List<SurvivingCopy> all) {
+        if (!chosen.isMember()) {
+            return refused(
+                    chosen.group(),
+                    "the copy on " + chosen.node() + " may be the most recent, but cannot be used: "
+                            + Objects.requireNonNullElse(chosen.problem(), "it is joining or leaving")
+                            + ". First start the nodes, which may repair it. If the group gets no leader, give this copy up"
+                            + " with 'consenso remove-group', and repeat the command");
+        }
+        List<String> others = nodesOf(all.stream().filter(copy -> !copy.equals(chosen)));
+        SurvivingCopy.LogEnd log = chosen.log();
+        return new RecoveryPlan(chosen.group(), chosen.node(), log.index(), log.missing(), others, null);
     }
 
     private static RecoveryPlan refused(String group, String reason) {
