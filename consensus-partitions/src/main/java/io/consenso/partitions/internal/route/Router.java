@@ -21,6 +21,7 @@ import io.consenso.internal.calls.WaitedTime;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Layouts;
+import io.consenso.partitions.proto.Located;
 import io.consenso.partitions.proto.Packet;
 import io.consenso.partitions.proto.Picture;
 import io.consenso.runtime.Replica;
@@ -60,6 +61,7 @@ public final class Router implements Channel.Handler {
     private final CallbackExecutor callbacks;
     private final Host.Lane replies;
     private final Locator locator;
+    private final SetFilter set = new SetFilter();
     private final AwaitedLayout layout;
     private final PlacementQueries placements;
     private final Map<Integer, Client> clients = new ConcurrentHashMap<>();
@@ -67,8 +69,8 @@ public final class Router implements Channel.Handler {
     /** Changes under the lock of this. */
     private volatile boolean isClosed;
 
-    /** Guarded by this. */
-    private boolean followsNewHistories;
+    /** Changes under the lock of this. */
+    private volatile boolean followsNewHistories;
 
     /** Creates the router of a process without a node. */
     public Router(Channel channel, Host host, ClientOptions options, int count, OwnReplicas own) {
@@ -152,6 +154,11 @@ public final class Router implements Channel.Handler {
     public Health health() {
         if (isClosed) {
             return new Health(false, Optional.of(ForeignText.reason(closed())));
+        } else if (set.isReplaced()) {
+            return new Health(
+                    false,
+                    Optional.of(
+                            "only other partitions of this name answer; check the addresses, or after a restore, open a new client"));
         }
         return clients.values().stream()
                 .map(Client::health)
@@ -225,8 +232,11 @@ public final class Router implements Channel.Handler {
     @Override
     public void onPacket(PeerId from, Packet packet) {
         if (packet.hasLocated()) {
-            locator.onLocated(from, packet.getLocated());
-            layout.onLocated(packet.getLocated());
+            Located answer = packet.getLocated();
+            layout.onLocated(answer);
+            if (channel.isNode() || layout.count() == 0 || set.accepts(answer, followsNewHistories, host.nanoTime())) {
+                locator.onLocated(from, answer);
+            }
         } else if (packet.hasPlacementReply()) {
             placements.onReply(packet.getPlacementReply());
         }

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.client.ClientOptions;
 import io.consenso.forwarding.ForwardingTransport;
+import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
 import io.consenso.partitions.internal.base.Names;
@@ -77,7 +79,7 @@ class SetIdentityTest extends PartitionedTest {
             @Override
             public Partitions start(SimulatedNode process, Node node) throws IOException {
                 return Partitions.builder(PartitionedCluster.NAME)
-                        .partitions(1)
+                        .partitions(cluster.count)
                         .engine(engine())
                         .stateMachine(partition -> new Tally())
                         .options(ReplicaOptions.builder().libraryVersion(4).build())
@@ -159,5 +161,26 @@ class SetIdentityTest extends PartitionedTest {
         replaceDirectoryOn(4);
         cluster.found(new int[] {4, 5, 6}, 1, 2, 3, 4, 5, 6);
         addToAll(cluster.member(4), 2);
+    }
+
+    @Test
+    void aClientDoesNotSpreadItsCommandsOverTwoSystems() {
+        prepare(2);
+        cluster.found(1, 2, 3);
+        SimulatedNode process = cluster.simulation.node(PeerId.of("client"));
+        PartitionClient calls = PartitionClient.open(
+                process.transport(), PartitionedCluster.NAME, ClientOptions.defaults(), process.host());
+        PartitionedCluster.Caller client = new PartitionedCluster.Caller(process, calls);
+        cluster.await(client.add(0));
+        PartitionedCluster.Caller other = startRestored(otherSystem(UnaryOperator.identity()));
+        SimulatedPartitions.addresses(OTHERS).forEach(client.process().transport()::connect);
+        cluster.crash(1, 2, 3);
+        assertThat(cluster.await(client.add(1).exceptionally(failure -> 0L))).isZero();
+        assertThat(calls.health().problem().orElse("")).contains("other partitions");
+
+        cluster.found(1, 2, 3);
+        assertThat(cluster.await(client.add(1))).isOne();
+        assertThat(calls.health().isReady()).isTrue();
+        addToAll(other, 1);
     }
 }
