@@ -83,7 +83,7 @@ Receive(n) ==
 
 (* The leader also replies to a report that it has not counted, such as the first one of a run. *)
 Reply(n) ==
-  /\ node' = [node EXCEPT ![n].ceiling = Max({@, Ceiling}), ![n].isClear = HasNoObstacle /\ IsAboutOwnBuild(n)]
+  /\ node' = [node EXCEPT ![n].ceiling = Ceiling, ![n].isClear = HasNoObstacle /\ IsAboutOwnBuild(n)]
   /\ UNCHANGED <<logged, sent, said, heard, rounds, elections, wasDone, wasAsked>>
 
 Rise(n) ==

@@ -45,7 +45,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     private final BooleanSupplier isChangingMembers;
     private final BooleanSupplier mayRaise;
     private final @Nullable VersionCeiling ceiling;
-    private final Runnable onCeiling = this::announceApart;
+    private final Runnable onCeiling = this::announceIfBehind;
     private boolean isListening;
 
     /** Commands wait while this leader cannot tell whether it must log the beginning of a history before them. */
@@ -78,6 +78,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
                 .filter(each -> each.covers(loop.context().group()))
                 .findFirst()
                 .orElse(null);
+        if (ceiling != null) {
+            ceiling.onLogged(stored.version());
+        }
         newHistory = loop.holds().create("the beginning of a new history", Holds.Scope.COMMANDS);
     }
 
@@ -90,6 +93,12 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
             loop.context().callbacks().fail(call, ReplicaContext.closedFault());
         }
         return call;
+    }
+
+    private void announceIfBehind() {
+        if (!apply.version().includes(loop.context().version())) {
+            announceApart();
+        }
     }
 
     private boolean waitsForOperator() {
@@ -123,7 +132,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     protected void beforeInputs() {
         if (ceiling != null && !isListening) {
             isListening = true;
-            ceiling.addListener(onCeiling);
+            ceiling.listeners().add(onCeiling);
         }
     }
 
@@ -166,7 +175,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     }
 
     private void proposeIfDue(Version requested) {
-        Version approved = ceiling == null ? requested : requested.union(ceiling.limit());
+        Version approved = ceiling == null
+                ? requested
+                : requested.union(ceiling.limit(loop.context().group()));
         Version limit = ceiling == null ? loop.context().version() : approved;
         Optional<Version> raised = mayRaise.getAsBoolean()
                 ? versions.next(
@@ -224,7 +235,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     protected void onStop(ConsensusException.Halted reason) {
         requests.abandon();
         if (ceiling != null) {
-            ceiling.removeListener(onCeiling);
+            ceiling.listeners().remove(onCeiling);
         }
     }
 

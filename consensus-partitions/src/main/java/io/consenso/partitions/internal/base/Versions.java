@@ -27,6 +27,11 @@ public final class Versions {
         return OLDEST.union(new Version(version.getLibrary(), version.getApplication()));
     }
 
+    /** Returns whether no node of 0.4 can hold a copy with this version. */
+    public static boolean excludesOldest(Version version) {
+        return version.library() > OLDEST.library();
+    }
+
     public static String describe(Version version) {
         return "version " + version.application() + " of the application and version " + version.library()
                 + " of the library";

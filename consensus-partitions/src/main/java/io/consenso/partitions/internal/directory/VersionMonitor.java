@@ -160,13 +160,12 @@ final class VersionMonitor {
     }
 
     /**
-     * Names the old nodes that have joined, and so seem healthy. One that still waits for a copy is unready, and the stuck move
-     * names its version. Of a node of 0.4, only the version of the library is known.
+     * Names the old nodes that have joined. For one that still waits for a copy, the stuck move names the version. Of a node
+     * of 0.4, only the version of the library is known.
      */
     private Optional<String> tooOldFor(Version logged) {
         return olderThan(
-                logged,
-                node -> node.getHasAllCopies() && (node.hasVersion() || logged.library() > Versions.OLDEST.library()));
+                logged, node -> node.getHasAllCopies() && (node.hasVersion() || Versions.excludesOldest(logged)));
     }
 
     private Optional<String> olderThan(Version needed, Predicate<NodeState> counts) {

@@ -120,10 +120,6 @@ final class DesiredState {
         try {
             store.promise(promised);
             store.keep(conflicts);
-            Map.Entry<Integer, HeldReplica> copy = replicas.all().firstEntry();
-            if (copy != null && !store.record().getUpgraded()) {
-                store.onVersion(copy.getValue().replica().status().version());
-            }
             hold(inventory.members());
             List<Integer> concerned = latest == applied ? List.of() : apply(latest);
             applied = latest;

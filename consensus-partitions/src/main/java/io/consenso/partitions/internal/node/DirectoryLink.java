@@ -11,6 +11,7 @@ import io.consenso.internal.advice.WaitLog.Advice;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
+import io.consenso.partitions.internal.base.Versions;
 import io.consenso.partitions.internal.base.WantedList;
 import io.consenso.partitions.internal.directory.Controller;
 import io.consenso.partitions.internal.directory.DirectoryMachine;
@@ -119,6 +120,11 @@ final class DirectoryLink {
     /** Returns why the directory does not accept this node. Any thread. */
     Optional<String> refusal() {
         return refusal;
+    }
+
+    /** Returns why this build should get no requests. Any thread. */
+    Optional<String> versionProblem() {
+        return Optional.of("its build is too old for the partitions").filter(any -> version.isTooOld());
     }
 
     /** Returns the leader of the directory, while it answers. Any thread. */
@@ -340,7 +346,7 @@ final class DirectoryLink {
         boolean isRecent = reply.getSequence() - answered > 0 && sequence - reply.getSequence() >= 0;
         if (!isRecent || !leader.orElse(from).equals(from)) {
             return;
-        } else if (!store.isCurrentOrLater(reply.getDirectory()) || !SetIds.matches(store.record(), reply)) {
+        } else if (!store.isCurrentOrLater(reply.getDirectory()) || !isOfOwnSet(reply)) {
             // Without the ticket of this reply, the reports of this node have no effect there.
             foreignLeader = Optional.of(from);
             refusal = Optional.of(from + " leads another directory");
@@ -365,6 +371,17 @@ final class DirectoryLink {
             tried.remove(from);
             report(from);
         }
+    }
+
+    /** A leader of 0.4 names no set. It is trusted if the copies of this node show that their set may have such a build. */
+    private boolean isOfOwnSet(Reply reply) {
+        if (reply.hasSet()) {
+            return SetIds.matches(store.record(), reply.getSet());
+        }
+        boolean knowsVersion = replicas.unloaded().isEmpty() || version.logged().includes(Versions.OLDEST);
+        return reply.getDirectory().getGroupId()
+                        == store.record().getDirectory().getGroupId()
+                || (knowsVersion && !Versions.excludesOldest(version.logged()));
     }
 
     /** Returns whether calls may follow this answer. They leave the set only if a restore has replaced all its data. */

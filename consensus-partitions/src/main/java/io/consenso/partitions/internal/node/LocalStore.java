@@ -5,7 +5,6 @@ package io.consenso.partitions.internal.node;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
-import io.consenso.Version;
 import io.consenso.partitions.internal.base.Identities;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.internal.base.Names;
@@ -31,7 +30,6 @@ import org.slf4j.Logger;
 /** What a node has stored of the partitions, and its {@link NodeRecord}. Any thread reads; the lane of the agent writes. */
 final class LocalStore {
     private static final Logger LOG = ForeignText.logger(LocalStore.class);
-    private static final int LIBRARY_OF_0_4 = 4;
 
     private final Settings settings;
     private final NodeAccess access;
@@ -142,13 +140,6 @@ final class LocalStore {
     void join(long setId) throws IOException {
         if (setId != 0) {
             save(record.toBuilder().setSetId(setId).build());
-        }
-    }
-
-    /** Stores that the set has left 0.4 behind. After a restart, a copy may show its version only once it has a leader. */
-    void onVersion(Version ofCopy) throws IOException {
-        if (ofCopy.library() > LIBRARY_OF_0_4) {
-            save(record.toBuilder().setUpgraded(true).build());
         }
     }
 

@@ -5,77 +5,114 @@ package io.consenso.partitions.internal.node;
 import io.consenso.ForeignText;
 import io.consenso.Version;
 import io.consenso.internal.version.VersionCeiling;
-import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.internal.base.Versions;
 import io.consenso.partitions.proto.NodeVersion;
 import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.SetVersion;
-import io.consenso.runtime.NodeAccess;
-import io.consenso.runtime.ReplicaOptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** Reports the versions of this node, and hands the ceiling in the replies of the directory to its copies. Thread-safe. */
-final class LocalVersion {
-    private final ReplicaOptions options;
+/**
+ * Reports the versions of this node, and limits its copies to the ceiling in the last reply of the directory. The lane of the
+ * channel passes in the replies; any thread may call the other methods.
+ */
+final class LocalVersion implements VersionCeiling {
+    private static final SetVersion NO_LEADER =
+            SetVersion.newBuilder().setObstacle("the directory does not answer").build();
+    private static final SetVersion OLD_LEADER = SetVersion.newBuilder()
+            .setCeiling(Versions.encode(Versions.OLDEST))
+            .setObstacle("the leader of the directory runs Consenso 0.4")
+            .build();
+
+    private final Settings settings;
     private final Version build;
-    private final VersionCeiling partitions;
-    private final VersionCeiling directory;
-    private final List<Runnable> registrations;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicReference<Version> logged = new AtomicReference<>(Version.FIRST);
+    private volatile SetVersion set = NO_LEADER;
+    private volatile boolean isTooOld;
 
-    /** Limits the copies that start from now on. */
-    LocalVersion(Settings settings, NodeAccess access) {
-        options = settings.replicas();
-        build = new Version(options.libraryVersion(), options.version());
-        Names names = settings.names();
-        partitions = new VersionCeiling(group -> names.parse(group).isPresent());
-        directory = new VersionCeiling(names.directory()::equals);
-        // A new directory must work before it can hear the nodes. A new partition waits, to begin at their version.
-        directory.raise(Versions.OLDEST);
-        onNoLeader();
-        registrations = List.of(access.limitVersions(partitions), access.limitVersions(directory));
+    LocalVersion(Settings settings) {
+        this.settings = settings;
+        build = new Version(
+                settings.replicas().libraryVersion(), settings.replicas().version());
     }
 
     NodeVersion describe() {
         return NodeVersion.newBuilder()
                 .setBuild(Versions.encode(build))
-                .setLogged(Versions.encode(partitions.logged().union(directory.logged())))
-                .setManual(!options.autoRaiseVersion())
+                .setLogged(Versions.encode(logged()))
+                .setManual(!settings.replicas().autoRaiseVersion())
                 .build();
     }
 
-    void onReply(Reply reply) {
-        SetVersion set = reply.getVersion();
-        if (set.hasCeiling() || !reply.hasVersion()) {
-            // This build would halt in a new partition that began below its oldest version.
-            Version limit = Versions.decode(set.getCeiling()).union(new Version(1, options.oldestVersion()));
-            partitions.raise(limit);
-            directory.raise(limit);
-        }
-        setObstacle(reply.hasVersion() ? obstacle(set) : Optional.of("the leader of the directory runs Consenso 0.4"));
+    /** Returns the highest version that a copy has had in this process, or {@link Version#FIRST} if none has started. */
+    Version logged() {
+        return logged.get();
     }
 
-    private Optional<String> obstacle(SetVersion set) {
-        if (!set.getObstacle().isEmpty()) {
-            return Optional.of(ForeignText.line(set.getObstacle()));
+    /** Returns whether this node may misread the replies of the partitions. */
+    boolean isTooOld() {
+        return isTooOld;
+    }
+
+    void onReply(Reply reply) {
+        SetVersion before = set;
+        set = reply.hasVersion() ? reply.getVersion() : OLD_LEADER;
+        Version inUse = Versions.decode(set.getLogged());
+        // In 0.4, partitions rose beside old nodes. Without a ceiling, the leader may not have heard the newest copy.
+        isTooOld = (Versions.excludesOldest(inUse) && inUse.application() > build.application())
+                || (isTooOld && !set.hasCeiling());
+        if (!set.getCeiling().equals(before.getCeiling())) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    void onNoLeader() {
+        set = NO_LEADER;
+    }
+
+    @Override
+    public boolean covers(String group) {
+        return group.equals(settings.names().directory())
+                || settings.names().parse(group).isPresent();
+    }
+
+    @Override
+    public Version limit(String group) {
+        SetVersion now = set;
+        if (now.hasCeiling()) {
+            // This build would halt in a new partition that began below its oldest version.
+            return Versions.decode(now.getCeiling())
+                    .union(new Version(1, settings.replicas().oldestVersion()));
+        }
+        // A new directory must work before it can hear the nodes. A new partition waits, to begin at their version.
+        return group.equals(settings.names().directory()) ? Versions.OLDEST : Version.FIRST;
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+        SetVersion now = set;
+        if (!now.getObstacle().isEmpty()) {
+            return Optional.of(ForeignText.line(now.getObstacle()));
         }
         // The first replies after a restart still describe the former build of this node.
-        return set.hasCeiling() && Versions.decode(set.getNewestBuild()).equals(build)
+        return now.hasCeiling() && Versions.decode(now.getNewestBuild()).equals(build)
                 ? Optional.empty()
                 : Optional.of("the directory does not know all builds yet");
     }
 
-    void onNoLeader() {
-        setObstacle(Optional.of("the directory does not answer"));
+    @Override
+    public void onLogged(Version version) {
+        if (!logged().includes(version)) {
+            logged.accumulateAndGet(version, Version::union);
+        }
     }
 
-    private void setObstacle(Optional<String> reason) {
-        partitions.setObstacle(reason);
-        directory.setObstacle(reason);
-    }
-
-    void close() {
-        registrations.forEach(Runnable::run);
+    @Override
+    public List<Runnable> listeners() {
+        return listeners;
     }
 }

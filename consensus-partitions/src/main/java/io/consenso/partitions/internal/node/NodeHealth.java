@@ -118,6 +118,7 @@ record NodeHealth(
                 true,
                 problem(problems)
                         .or(this::missingCopy)
+                        .or(link::versionProblem)
                         .map(problem ->
                                 problem + advice().map(text -> "; " + text).orElse("")));
     }

@@ -53,7 +53,7 @@ public final class PartitionNode {
     private final Channel channel;
     private final ListReader reader;
     private final Agent agent;
-    private final LocalVersion version;
+    private final Runnable removeCeiling;
     private final DirectoryLink link;
     private final Lookups lookups;
     private final WaitLog waits;
@@ -82,7 +82,8 @@ public final class PartitionNode {
                 node.transport(), host.lane(settings.names().set() + "-partitions"), settings.names(), true);
         reader = new ListReader(settings, wanted, node, replicas::addNode);
         agent = new Agent(settings, node, channel, store, replicas);
-        version = new LocalVersion(settings, access);
+        LocalVersion version = new LocalVersion(settings);
+        removeCeiling = access.limitVersions(version);
         link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader, version);
         drain = new Drain(settings, host, self, store, agent, reader);
         lookups = new Lookups(channel, store, replicas, agent, reader, link);
@@ -220,7 +221,7 @@ public final class PartitionNode {
         channel.lane().close();
         reader.close();
         agent.close();
-        version.close();
+        removeCeiling.run();
     }
 
     /** Takes the packets that a remote client may send. */

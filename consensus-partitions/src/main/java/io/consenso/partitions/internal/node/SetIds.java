@@ -5,7 +5,6 @@ package io.consenso.partitions.internal.node;
 import io.consenso.partitions.proto.Hello;
 import io.consenso.partitions.proto.Identity;
 import io.consenso.partitions.proto.NodeRecord;
-import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.SetIdentity;
 import java.util.Collection;
 import java.util.Collections;
@@ -46,15 +45,6 @@ final class SetIds {
                 || (other.getDirectoryId() != 0
                         && other.getDirectoryId() == own.getDirectory().getGroupId())
                 || (own.getSetId() == 0 && other.getFormerIdsList().contains(id));
-    }
-
-    /** A leader of 0.4 names no set. It is trusted as long as the set of this node can contain such a build. */
-    static boolean matches(NodeRecord own, Reply reply) {
-        return reply.hasSet()
-                ? matches(own, reply.getSet())
-                : !own.getUpgraded()
-                        || reply.getDirectory().getGroupId()
-                                == own.getDirectory().getGroupId();
     }
 
     /** Returns the id that most of these nodes have, or 0. Founded sets come first, and stored ids before derived ones. */

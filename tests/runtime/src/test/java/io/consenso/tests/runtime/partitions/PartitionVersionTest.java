@@ -5,14 +5,23 @@ package io.consenso.tests.runtime.partitions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Bytes;
 import io.consenso.CommandContext;
+import io.consenso.MigratingState;
+import io.consenso.PeerId;
 import io.consenso.Version;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Frame;
+import io.consenso.spi.Transport;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,7 +132,7 @@ class PartitionVersionTest extends PartitionedTest {
     }
 
     @Test
-    void aCopyThatHaltsUnderTheNewBuildHoldsAllPartitions() {
+    void aCopyThatHaltsUnderTheNewBuildHoldsAllPartitionsUntilItIsCorrected() {
         found();
         restart(NEW, 1, 2, 4);
         cluster.settings = cluster.settings.andThen((number, builder) -> builder.stateMachine(partition -> new Tally() {
@@ -136,6 +145,10 @@ class PartitionVersionTest extends PartitionedTest {
         upgraded.add(3);
         cluster.boot(3);
         assertHeldBack("is not ready on n3");
+        cluster.settings =
+                cluster.settings.andThen((number, builder) -> builder.stateMachine(partition -> new Tally()));
+        restart(NEW, 3);
+        assertVersion(NEW);
     }
 
     @Test
@@ -162,7 +175,7 @@ class PartitionVersionTest extends PartitionedTest {
     }
 
     @Test
-    void anOldNodeThatIsAddedLaterGetsAdvice() {
+    void anOldNodeThatIsAddedLaterIsNotReady() {
         upgraded.addAll(List.of(1, 2, 3, 4));
         manual.addAll(upgraded);
         found();
@@ -170,7 +183,82 @@ class PartitionVersionTest extends PartitionedTest {
         cluster.want(1, 2, 3, 4, 5);
         cluster.boot(5);
         awaitAdvice(5, "but n5 only supports version 1");
+        assertThat(cluster.on(5).health().problem().orElse("")).contains("too old");
+        assertThat(cluster.isReady(1)).isTrue();
         restart(NEW, 5);
         assertThat(cluster.awaitSettled().advice()).isEmpty();
+    }
+
+    @Test
+    void aDelayedRiseIsCalledOffWhenANodeGoesBack() {
+        prepare(1);
+        Set<PeerId> muted = new HashSet<>();
+        Map<PeerId, Transport.Receiver> replicas = new TreeMap<>();
+        cluster.transports = process -> new ForwardingTransport(process.transport()) {
+            @Override
+            public void subscribe(String group, Receiver receiver) {
+                super.subscribe(group, receiver);
+                if (group.equals(cluster.group(0))) {
+                    replicas.put(self(), receiver);
+                }
+            }
+
+            @Override
+            public void send(String group, PeerId to, Frame frame) {
+                if (!muted.contains(self()) || !group.equals(cluster.group(0))) {
+                    super.send(group, to, frame);
+                }
+            }
+        };
+        cluster.settings = (number, builder) -> builder.options(
+                cluster.options.version(upgraded.contains(number) ? 2 : 1).build());
+        upgraded.addAll(List.of(1, 2, 3));
+        cluster.found(1, 2, 3, 4);
+        assertThat(cluster.on(4).replicas()).isEmpty();
+        // The directory knows the build of n3, but the leader of the partition forgets it.
+        muted.add(PartitionedCluster.n(3));
+        cluster.run(100);
+        Objects.requireNonNull(replicas.get(PartitionedCluster.n(1))).onDisconnect(PartitionedCluster.n(3));
+        restart(NEW, 4);
+        cluster.awaitPlacement(placement -> placement.versionAdvice().isEmpty());
+        cluster.run(500);
+        restart(OLD, 4);
+        cluster.run(1_000);
+        assertThat(copies(0).map(copy -> copy.status().version().application())).containsOnly(1);
+        muted.clear();
+        assertVersion(new Version(NEW.library(), 1));
+        restart(NEW, 4);
+        assertVersion(NEW);
+    }
+
+    private static final class StoppedMigration extends Tally implements MigratingState {
+        @Override
+        public Set<Integer> migrationVersions() {
+            return Set.of(2);
+        }
+
+        @Override
+        public Part planPart(int version, int rowsMax) {
+            throw new IllegalStateException("cannot convert a row");
+        }
+
+        @Override
+        public void applyPart(int version, Bytes changes) {}
+    }
+
+    /** A corrected migration may have to start over, which needs version 5 of the library. */
+    @Test
+    void aStoppedMigrationDoesNotHoldTheVersion() {
+        found();
+        cluster.settings = (number, builder) -> builder.copies(1)
+                .options(cluster.options.version(2).build())
+                .stateMachine(partition -> new StoppedMigration());
+        restart(NEW, 1, 2, 3, 4);
+        cluster.until(() -> copies(0).anyMatch(copy -> copy.advice().orElse("").contains("cannot convert")));
+        cluster.options.libraryVersion(NEW.library());
+        restart(NEW, 1, 2, 3, 4);
+        cluster.until(() -> all().boxed()
+                .flatMap(this::copies)
+                .allMatch(copy -> copy.status().version().library() == NEW.library()));
     }
 }

@@ -22,6 +22,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
+import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.internal.partitions.SimulatedPartitions;
@@ -67,6 +68,9 @@ public final class PartitionedCluster implements AutoCloseable {
     /** Returns the storage of a node at each of its starts. */
     public Function<SimulatedNode, Storage> storages = SimulatedNode::storage;
 
+    /** Returns the transport of a node at each of its starts. */
+    public Function<SimulatedNode, Transport> transports = SimulatedNode::transport;
+
     private final EngineFactory<?> engine;
     private final SimulatedPartitions nodes;
     private final ch.qos.logback.classic.Logger logger =
@@ -108,6 +112,11 @@ public final class PartitionedCluster implements AutoCloseable {
             @Override
             public Storage storage(SimulatedNode process) {
                 return storages.apply(process);
+            }
+
+            @Override
+            public Transport transport(SimulatedNode process) {
+                return transports.apply(process);
             }
         });
         log.start();
