@@ -82,7 +82,10 @@ class SetIdentityTest extends PartitionedTest {
                         .partitions(cluster.count)
                         .engine(engine())
                         .stateMachine(partition -> new Tally())
-                        .options(ReplicaOptions.builder().libraryVersion(4).build())
+                        .options(ReplicaOptions.builder()
+                                .libraryVersion(4)
+                                .servesClients(true)
+                                .build())
                         .autopilot(cluster.autopilots)
                         .start(node, () -> SimulatedPartitions.addresses(OTHERS));
             }
