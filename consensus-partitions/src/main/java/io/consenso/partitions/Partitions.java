@@ -205,8 +205,9 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
     }
 
     /**
-     * Closes the replicas. First waits like {@link #drain()}, unless the last call of that method has given up. If copies are
-     * left, it only logs a warning. Unanswered calls fail as in {@link Client#close}. Calling it again has no effect.
+     * Closes the replicas. First waits like {@link #drain()}, unless that method has given up in the last 30 intervals
+     * of the autopilot, 15 s by default. If copies are left, it only logs a warning. Unanswered calls fail as in {@link
+     * Client#close}. Calling it again has no effect.
      */
     @Override
     public void close() {

@@ -249,7 +249,7 @@ public final class Placement {
             return sizeBytes;
         }
 
-        /** Returns how many copies it lacks. A copy on a silent node counts as missing. */
+        /** Returns how many copies it lacks. A copy that has failed or is on a silent node counts as missing. */
         public int missingCopies() {
             return missingCopies;
         }

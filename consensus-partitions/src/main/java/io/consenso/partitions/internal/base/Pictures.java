@@ -4,7 +4,7 @@ package io.consenso.partitions.internal.base;
 
 import io.consenso.partitions.proto.Picture;
 
-/** Counts the missing copies in a placement, for the API and the command line. A silent holder counts as missing. */
+/** Counts the missing copies in a placement, for the API and the command line. Silent and failed holders count. */
 public final class Pictures {
     /** A directory of this size survives the loss of a disk. */
     private static final int DIRECTORY_COPIES = 3;
@@ -18,7 +18,7 @@ public final class Pictures {
         long answering = placed.getHoldersList().stream()
                 .filter(node -> !picture.getNodes(node).getSilent())
                 .count();
-        return (int) Math.max(0, wanted - answering);
+        return (int) Math.max(0, wanted - answering + placed.getFailedCopies());
     }
 
     /** Without a plan, the target is only the present list. */

@@ -13,7 +13,6 @@ import java.util.Map;
 /** What each node can take, according to the reports and the moves in progress. A silent node takes nothing. */
 final class Capacities {
     private final ClusterView view;
-    private final Map<Integer, Long> sizes = new HashMap<>();
     private final Map<String, Capacity> reported = new HashMap<>();
     private final Map<String, Long> incomingBytes = new HashMap<>();
 
@@ -28,8 +27,8 @@ final class Capacities {
         int copies = 0;
         for (Holding copy : report.holdings().getPartitionsList()) {
             if (copy.getPartition() != Names.DIRECTORY) {
-                sizes.merge(copy.getPartition(), copy.getSizeBytes(), Math::max);
-                usedBytes += copy.getSizeBytes();
+                // A copy that has not loaded reports no size, but takes its space.
+                usedBytes += sizeBytes(copy.getPartition());
                 copies++;
             }
         }
@@ -42,9 +41,9 @@ final class Capacities {
                         : Capacity.UNLIMITED);
     }
 
-    /** Returns the size of the largest copy of a partition. */
+    /** Returns the space that a copy needs. The directory may use the reserve, so it needs none. */
     long sizeBytes(int partition) {
-        return sizes.getOrDefault(partition, 0L);
+        return partition == Names.DIRECTORY ? 0 : view.reportIndex().sizeBytes(partition);
     }
 
     /** Counts a copy that moves to the node. The part that has arrived counts twice until the move ends. */

@@ -76,11 +76,6 @@ public final class Controller {
     private Optional<Plan> plan = Optional.empty();
     private Optional<Overview> overview = Optional.empty();
     private long plannedAtNanos;
-    private Set<String> shortOfSpace = Set.of();
-    private boolean isMoving;
-
-    /** Advice about disks and zones. It may last for ever, so the placement counts as settled in spite of it. */
-    private List<String> warnings = List.of();
 
     private record Versioned(long version, Assignment assignment) {}
 
@@ -130,9 +125,9 @@ public final class Controller {
         if (own != null && own.version() != report.getAssignmentVersion()) {
             reply.setAssignmentVersion(own.version()).setAssignment(own.assignment());
         }
-        overview.map(known -> Stream.concat(known.advice().stream(), warnings.stream()))
-                .ifPresent(lines -> reply.setAdvice(String.join("; ", versions.withAdvice(lines.toList()))));
-        reply.setVersion(versions.version()).setMoving(isMoving);
+        overview.ifPresent(known -> reply.setAdvice(String.join("; ", versions.withAdvice(known.advice())))
+                .setMoving(known.isMovingFor(node)));
+        reply.setVersion(versions.version());
         return reply.setSequence(report.getSequence()).setDirectory(identity());
     }
 
@@ -146,9 +141,7 @@ public final class Controller {
 
     /** Returns the placement, once the nodes have had the time to report. */
     public Optional<Picture> picture() {
-        return overview.map(Overview::picture)
-                .map(picture -> picture.toBuilder().addAllAdvice(warnings).build())
-                .map(versions::addTo);
+        return overview.map(Overview::picture).map(versions::addTo);
     }
 
     /** Logs the pause or its end soon, unless the request is outdated. Returns why it is refused. */
@@ -222,8 +215,7 @@ public final class Controller {
     /** Free space changes all the time, and planning is costly. So only a plan that lacks space is renewed, at intervals. */
     private void expirePlan(long nowNanos) {
         if (nowNanos - plannedAtNanos > settings.graceNanos()
-                && plan.filter(known -> known.basis().isLimited() || !shortOfSpace.isEmpty())
-                        .isPresent()) {
+                && overview.filter(Overview::isLimitedBySpace).isPresent()) {
             plan = Optional.empty();
             decidedOn = null;
         }
@@ -251,24 +243,8 @@ public final class Controller {
             plannedAtNanos = host.nanoTime();
         }
         plan = plan.map(known -> view.isFounded() ? known.withLeaders(view, rows) : known);
-        shortOfSpace =
-                plan.map(known -> known.shortOfSpace(view, rows, capacities)).orElse(Set.of());
-        warnings = warnings();
-        isMoving = rows.stream().anyMatch(view.reportIndex()::isMoving);
-        publish(new Overview(view, plan, blocker));
+        publish(new Overview(view, plan, blocker, capacities));
         log(view, nodes, new MoveScheduler(view, plan, nodes, zones.keySet(), capacities).apply(rows));
-    }
-
-    private List<String> warnings() {
-        List<String> lines = new ArrayList<>();
-        Overview.listed(List.copyOf(shortOfSpace))
-                .ifPresent(
-                        nodes -> lines.add("the disks of " + nodes + " have too little space, and copies move only to"
-                                + " nodes that have enough; if that lasts, enlarge these disks, or add nodes"
-                                + (settings.zone().isEmpty() ? "" : " in their zones")));
-        plan.flatMap(known -> new Planner(known.zones()).zoneRisk(settings.copies()))
-                .ifPresent(lines::add);
-        return lines;
     }
 
     private List<Row> corrected(ClusterView view) {

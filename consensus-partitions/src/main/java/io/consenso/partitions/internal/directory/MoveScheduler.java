@@ -70,6 +70,30 @@ final class MoveScheduler {
         return !view.isFounded() && view.hasHeardAll();
     }
 
+    /** Returns the holders of each group whose move makes progress, or is queued behind one that does. */
+    static Set<String> progressing(ClusterView view, Optional<Plan> plan) {
+        ReportIndex reports = view.reportIndex();
+        Collection<Row> rows = view.table().rows().values();
+        Set<String> holders = new HashSet<>();
+        Set<String> busy = new HashSet<>();
+        for (Row row : rows.stream().filter(reports::isMoving).toList()) {
+            holders.addAll(row.getHoldersList());
+            busy.addAll(Table.joining(row));
+            reports.leader(row).ifPresent(busy::add);
+        }
+        for (Row row : rows) {
+            List<String> target =
+                    plan.map(known -> known.target(row.getPartition())).orElse(List.of());
+            if (Table.joining(row).isEmpty() && PausedMoves.allows(view, row, target)) {
+                reports.leader(row)
+                        .filter(from -> Table.without(target, row.getHoldersList()).stream()
+                                .anyMatch(to -> busy.contains(from) || busy.contains(to)))
+                        .ifPresent(any -> holders.addAll(row.getHoldersList()));
+            }
+        }
+        return holders;
+    }
+
     /** Returns the rows after their steps, in the same order. Partitions that lack a copy are served first. */
     List<Row> apply(List<Row> rows) {
         for (Row row : rows) {

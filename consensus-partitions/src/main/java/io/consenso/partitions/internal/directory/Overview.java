@@ -4,6 +4,7 @@ package io.consenso.partitions.internal.directory;
 
 import io.consenso.ForeignText;
 import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.internal.plan.Planner;
 import io.consenso.partitions.proto.Assignment;
 import io.consenso.partitions.proto.Duty;
 import io.consenso.partitions.proto.Holding;
@@ -34,27 +35,53 @@ final class Overview {
     private final ReportIndex reportIndex;
     private final Optional<Plan> plan;
     private final SortedMap<String, NodeEntry> nodes = new TreeMap<>();
-    private final List<String> advice;
-    /** Apart from the other advice, because the placement can be settled during a pause. */
-    private final Optional<String> pauseAdvice;
+    private final List<String> advice = new ArrayList<>();
+    private final Set<String> shortOfSpace;
+    private final Set<String> moving;
+
+    /** A pause, small disks and unsafe zones may last for ever, so they do not count. */
+    private final boolean hasProblems;
 
     private @Nullable Picture picture;
 
     /** @param blocker why there is no plan */
-    Overview(ClusterView view, Optional<Plan> plan, Optional<String> blocker) {
+    Overview(ClusterView view, Optional<Plan> plan, Optional<String> blocker, Capacities capacities) {
         this.view = view;
         this.plan = plan;
-        pauseAdvice = PausedMoves.advice(view);
         reportIndex = view.reportIndex();
         view.table().header().getNodesList().forEach(node -> nodes.put(node.getId(), node));
-        advice = Stream.of(lost(), blocker.stream(), silent(), ofNodes(), halted(), stuck())
+        List<String> problems = Stream.of(lost(), blocker.stream(), silent(), ofNodes(), halted(), stuck())
                 .flatMap(lines -> lines)
                 .limit(ADVICE_MAX)
                 .toList();
+        shortOfSpace = plan.map(known -> known.shortOfSpace(view, capacities)).orElse(Set.of());
+        moving = MoveScheduler.progressing(view, plan);
+        hasProblems = !problems.isEmpty();
+        PausedMoves.advice(view).ifPresent(advice::add);
+        advice.addAll(problems);
+        listed(List.copyOf(shortOfSpace)).map(this::aboutDisks).ifPresent(advice::add);
+        plan.flatMap(known ->
+                        new Planner(known.zones()).zoneRisk(view.settings().copies()))
+                .ifPresent(advice::add);
     }
 
     List<String> advice() {
-        return Stream.concat(pauseAdvice.stream(), advice.stream()).toList();
+        return advice;
+    }
+
+    boolean isMovingFor(String node) {
+        return moving.contains(node);
+    }
+
+    boolean isLimitedBySpace() {
+        return !shortOfSpace.isEmpty()
+                || plan.filter(known -> known.basis().isLimited()).isPresent();
+    }
+
+    private String aboutDisks(String named) {
+        return "the disks of " + named + " have too little space, and copies move only to nodes that have enough;"
+                + " if that lasts, enlarge these disks, or add nodes"
+                + (view.settings().zone().isEmpty() ? "" : " in their zones");
     }
 
     private Stream<Row> rows() {
@@ -220,7 +247,7 @@ final class Overview {
         rows().forEachOrdered(row -> all.addPartitions(placed(row, positions)));
         return all.setDirectory(placed(directory, positions))
                 .setSettled(view.table().header().getFounded()
-                        && advice.isEmpty()
+                        && !hasProblems
                         && isSettled(directory)
                         && rows().allMatch(this::isSettled))
                 .addAllAdvice(advice())
@@ -247,13 +274,11 @@ final class Overview {
         Picture.PlacedPartition.Builder placed = Picture.PlacedPartition.newBuilder()
                 .setIdentity(row.getIdentity())
                 .addAllHolders(numbered.apply(row.getHoldersList()))
+                .setSizeBytes(reportIndex.sizeBytes(row.getPartition()))
+                .setFailedCopies(reportIndex.failedHolders(row).size())
                 .addAllWanted(numbered.apply(row.getWantedList()))
                 .addAllTarget(numbered.apply(
                         plan.map(known -> known.target(row.getPartition())).orElse(row.getWantedList())));
-        reportIndex.of(row.getPartition()).values().stream()
-                .mapToLong(Holding::getSizeBytes)
-                .max()
-                .ifPresent(placed::setSizeBytes);
         reportIndex.leader(row).map(positions::get).ifPresent(placed::setLeader);
         return placed;
     }

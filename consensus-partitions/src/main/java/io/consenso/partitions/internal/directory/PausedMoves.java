@@ -20,13 +20,15 @@ final class PausedMoves {
         return !isPaused(view)
                 || !row.getHoldersList().equals(row.getWantedList())
                 || row.getHoldersCount() < target.size()
-                || row.getHoldersList().stream().anyMatch(node -> isGone(view, node));
+                || row.getHoldersList().stream().anyMatch(node -> isGone(view, row, node));
     }
 
     /** Rule 6: a wanted node that is silent may only be restarting. */
-    private static boolean isGone(ClusterView view, String node) {
+    private static boolean isGone(ClusterView view, Row row, String node) {
+        ReportIndex reports = view.reportIndex();
+        boolean isDown = !reports.answers(node) || reports.failedHolders(row).contains(node);
         return view.overdue().contains(node)
-                || (!view.reportIndex().answers(node) && !view.list().members().containsKey(node));
+                || (isDown && !view.list().members().containsKey(node));
     }
 
     static Optional<String> advice(ClusterView view) {

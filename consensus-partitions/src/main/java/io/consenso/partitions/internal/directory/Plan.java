@@ -89,10 +89,10 @@ record Plan(
     }
 
     /** Returns the nodes that are full, or have no space for a copy that they should get. */
-    Set<String> shortOfSpace(ClusterView view, List<Row> rows, Capacities capacities) {
+    Set<String> shortOfSpace(ClusterView view, Capacities capacities) {
         Set<String> nodes = new TreeSet<>();
         zones.keySet().stream().filter(view.reportIndex()::isFull).forEach(nodes::add);
-        for (Row row : rows) {
+        for (Row row : view.table().rows().values()) {
             Table.without(target(row.getPartition()), row.getHoldersList()).stream()
                     .filter(node -> capacities.lacksSpace(row, node))
                     .forEach(nodes::add);

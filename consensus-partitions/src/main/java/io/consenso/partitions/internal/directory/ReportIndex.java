@@ -22,14 +22,18 @@ import java.util.function.Predicate;
 final class ReportIndex {
     private final SortedMap<String, Reports.NodeReport> nodes;
     private final Map<Integer, SortedMap<String, Holding>> partitions = new HashMap<>();
+    private final Map<Integer, Long> sizes = new HashMap<>();
 
     ReportIndex(SortedMap<String, Reports.NodeReport> nodes) {
         this.nodes = nodes;
-        nodes.forEach((node, reported) -> reported.holdings()
-                .getPartitionsList()
-                .forEach(holding -> partitions
-                        .computeIfAbsent(holding.getPartition(), first -> new TreeMap<>())
-                        .put(node, holding)));
+        nodes.forEach((node, reported) -> {
+            for (Holding copy : reported.holdings().getPartitionsList()) {
+                partitions
+                        .computeIfAbsent(copy.getPartition(), first -> new TreeMap<>())
+                        .put(node, copy);
+                sizes.merge(copy.getPartition(), copy.getSizeBytes(), Math::max);
+            }
+        });
     }
 
     SortedMap<String, Reports.NodeReport> nodes() {
@@ -48,7 +52,7 @@ final class ReportIndex {
     /** Returns whether a new copy of the partition runs, and has not reported that it is stuck. */
     boolean isMoving(Row row) {
         return Table.joining(row).stream()
-                .map(node -> of(row.getPartition()).getOrDefault(node, Holding.getDefaultInstance()))
+                .map(node -> holding(row, node))
                 .anyMatch(copy -> copy.getStage() != Holding.Stage.NOT_STARTED
                         && copy.getProblem().isEmpty());
     }
@@ -98,10 +102,7 @@ final class ReportIndex {
     /** Returns whether the leader and a majority of the holders have answered the present doubt of the row. */
     boolean clearsDoubt(Row row) {
         List<String> clearing = row.getHoldersList().stream()
-                .filter(node -> of(row.getPartition())
-                                .getOrDefault(node, Holding.getDefaultInstance())
-                                .getClearedDoubt()
-                        == row.getDoubt())
+                .filter(node -> holding(row, node).getClearedDoubt() == row.getDoubt())
                 .toList();
         return 2 * clearing.size() > row.getHoldersCount()
                 && leader(row).filter(clearing::contains).isPresent();
@@ -109,11 +110,22 @@ final class ReportIndex {
 
     /** Returns whether the partition itself has failed. Neither a single copy nor silent nodes show that. */
     boolean hasFailed(Row row) {
-        long failed = of(row.getPartition()).entrySet().stream()
-                .filter(held ->
-                        held.getValue().getFailed() && row.getHoldersList().contains(held.getKey()))
-                .count();
-        return failed > Math.max(1, row.getHoldersCount() / 2);
+        return failedHolders(row).size() > Math.max(1, row.getHoldersCount() / 2);
+    }
+
+    List<String> failedHolders(Row row) {
+        return row.getHoldersList().stream()
+                .filter(node -> holding(row, node).getFailed())
+                .toList();
+    }
+
+    private Holding holding(Row row, String node) {
+        return of(row.getPartition()).getOrDefault(node, Holding.getDefaultInstance());
+    }
+
+    /** Returns the size of the largest copy of a partition. */
+    long sizeBytes(int partition) {
+        return sizes.getOrDefault(partition, 0L);
     }
 
     boolean isReady(int partition, String node) {

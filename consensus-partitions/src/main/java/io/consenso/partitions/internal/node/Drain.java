@@ -5,6 +5,7 @@ package io.consenso.partitions.internal.node;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.spi.Host;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Waits until the copies of an unwanted node have moved, for as long as the moves make progress. Thread-safe. */
@@ -20,6 +21,7 @@ final class Drain {
     private final ListReader reader;
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private volatile boolean isMoving;
+    private volatile OptionalLong gaveUpAtNanos = OptionalLong.empty();
 
     enum State {
         WANTED,
@@ -36,7 +38,7 @@ final class Drain {
         this.reader = reader;
     }
 
-    /** Sets whether the directory knows of a move that makes progress. */
+    /** Sets whether the directory sees progress in the moves for which this node waits. */
     void setMoving(boolean moves) {
         isMoving = moves;
     }
@@ -64,18 +66,24 @@ final class Drain {
                 fewestCopies = copies();
                 copyLeftAtNanos = nowNanos;
                 progressAtNanos = nowNanos;
-            } else if (isMoving && nowNanos - copyLeftAtNanos < (TIMEOUTS_PER_COPY_MAX - 1) * timeoutNanos) {
+            } else if (isMoving && (nowNanos - copyLeftAtNanos) / (TIMEOUTS_PER_COPY_MAX - 1) < timeoutNanos) {
                 progressAtNanos = nowNanos;
             }
             long leftNanos =
                     Math.min(timeoutNanos - (nowNanos - progressAtNanos), limitNanos - (nowNanos - beganNanos));
             if (leftNanos <= 0 || closed.isDone() || Thread.currentThread().isInterrupted()) {
+                gaveUpAtNanos = OptionalLong.of(nowNanos);
                 break;
             }
             host.await(closed, Math.min(leftNanos, settings.intervalNanos()));
             state = state();
         }
         return state;
+    }
+
+    /** Returns whether a wait has given up so recently that it belongs to the present shutdown. */
+    boolean hasJustGivenUp() {
+        return gaveUpAtNanos.stream().anyMatch(atNanos -> host.nanoTime() - atNanos < settings.graceNanos());
     }
 
     private int copies() {

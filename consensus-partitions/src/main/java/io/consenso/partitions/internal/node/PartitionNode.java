@@ -63,7 +63,6 @@ public final class PartitionNode {
     private final Router router;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final Drain drain;
-    private volatile boolean hasGivenUpDrain;
     private volatile boolean isClosed;
 
     private PartitionNode(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
@@ -183,7 +182,6 @@ public final class PartitionNode {
     /** Returns true when the copies have moved, and false if this node is wanted. */
     public boolean drain(long limitNanos) throws TimeoutException, InterruptedException {
         Drain.State state = isClosed ? drain.state() : awaitDrain(limitNanos);
-        hasGivenUpDrain = state == Drain.State.HAS_COPIES;
         if (state != Drain.State.HAS_COPIES) {
             return state == Drain.State.DRAINED;
         } else if (Thread.interrupted()) {
@@ -205,7 +203,7 @@ public final class PartitionNode {
     public void close() {
         Surroundings.runOnPlatformThread(host, () -> {
             if (isClosing.compareAndSet(false, true)) {
-                if ((hasGivenUpDrain ? drain.state() : awaitDrain(Long.MAX_VALUE)) == Drain.State.HAS_COPIES) {
+                if ((drain.hasJustGivenUp() ? drain.state() : awaitDrain(Long.MAX_VALUE)) == Drain.State.HAS_COPIES) {
                     LOG.warn("{}: stops before its copies have moved: {}", name, whyNotDrained());
                 }
                 end();

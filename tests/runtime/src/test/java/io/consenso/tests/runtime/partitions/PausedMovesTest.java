@@ -91,4 +91,31 @@ class PausedMovesTest extends PartitionedTest {
                         .hasCauseInstanceOf(ConsensusException.ChangeRefused.class)
                         .hasMessageContaining("version 5"));
     }
+
+    @Test
+    void aFailedCopyIsMissingAndLeavesAnUnwantedNodeDuringAPause() {
+        prepare(2);
+        cluster.found(1, 2, 3);
+        call(1, Partitions::pauseMoves);
+        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+            if (number == 3 && partition == 0) {
+                throw new IllegalStateException("broken");
+            }
+            return new Tally();
+        });
+        cluster.crash(3);
+        cluster.boot(3);
+        awaitAdvice(1, "n3: cannot run orders.0-of-2");
+        assertThat(call(1, Partitions::placement).partitions())
+                .extracting(Placement.Partition::missingCopies)
+                .containsExactly(1, 0);
+
+        cluster.want(1, 2, 4);
+        cluster.boot(4);
+        cluster.run(8_000);
+
+        Placement after = call(1, Partitions::placement);
+        assertThat(numbers(holders(after).get(0))).containsExactly(1, 2, 4);
+        assertThat(numbers(holders(after).get(1))).containsExactly(1, 2, 3);
+    }
 }

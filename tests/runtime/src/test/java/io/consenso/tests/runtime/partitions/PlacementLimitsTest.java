@@ -172,4 +172,43 @@ class PlacementLimitsTest extends PartitionedTest {
                 .contains("one zone holds 2 of 4 copies");
         awaitAdvice(4, "do not survive the loss of a zone");
     }
+
+    /** Each node is down for 120 intervals, which is a minute by default. */
+    @Test
+    void aSlowRollingRestartMovesNothing() {
+        foundOnVolumes(3, 1, 2, 3, 4);
+        Placement before = cluster.awaitSettled();
+
+        for (int node = 1; node <= 4; node++) {
+            cluster.crash(node);
+            cluster.run(12_000);
+            cluster.boot(node);
+            cluster.awaitReady(node);
+        }
+
+        assertThat(holders(cluster.awaitSettled())).isEqualTo(holders(before));
+        assertThat(cluster.deletions()).isEmpty();
+    }
+
+    @Test
+    void copiesThatHaveNotLoadedStillCountOnASmallDisk() {
+        foundOnVolumes(4, 1, 2, 3, 4);
+        volumeBytes.put(n(4), 25_000L);
+        cluster.until(() -> cluster.on(4).replicas().size() == 2);
+        Placement before = cluster.awaitSettled();
+        int broken = cluster.on(4).replicas().firstKey();
+        cluster.settings = (number, builder) -> builder.stateMachine(partition -> {
+            if (partition == broken) {
+                throw new IllegalStateException("not yet");
+            }
+            return new PaddedTally();
+        });
+        cluster.crash(4);
+        // With one copy less, this would be enough for another.
+        volumeBytes.put(n(4), 47_500L);
+        cluster.boot(4);
+        cluster.run(8_000);
+
+        assertThat(holders(cluster.awaitPlacement(any -> true))).isEqualTo(holders(before));
+    }
 }
