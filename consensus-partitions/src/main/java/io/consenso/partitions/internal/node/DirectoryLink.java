@@ -122,11 +122,6 @@ final class DirectoryLink {
         return refusal;
     }
 
-    /** Returns why this build should get no requests. Any thread. */
-    Optional<String> versionProblem() {
-        return Optional.of("its build is too old for the partitions").filter(any -> version.isTooOld());
-    }
-
     /** Returns the leader of the directory, while it answers. Any thread. */
     Optional<PeerId> leader() {
         return leader;

@@ -32,7 +32,6 @@ final class LocalVersion implements VersionCeiling {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicReference<Version> logged = new AtomicReference<>(Version.FIRST);
     private volatile SetVersion set = NO_LEADER;
-    private volatile boolean isTooOld;
 
     LocalVersion(Settings settings) {
         this.settings = settings;
@@ -53,18 +52,9 @@ final class LocalVersion implements VersionCeiling {
         return logged.get();
     }
 
-    /** Returns whether this node may misread the replies of the partitions. */
-    boolean isTooOld() {
-        return isTooOld;
-    }
-
     void onReply(Reply reply) {
         SetVersion before = set;
         set = reply.hasVersion() ? reply.getVersion() : OLD_LEADER;
-        Version inUse = Versions.decode(set.getLogged());
-        // In 0.4, partitions rose beside old nodes. Without a ceiling, the leader may not have heard the newest copy.
-        isTooOld = (Versions.excludesOldest(inUse) && inUse.application() > build.application())
-                || (isTooOld && !set.hasCeiling());
         if (!set.getCeiling().equals(before.getCeiling())) {
             listeners.forEach(Runnable::run);
         }

@@ -118,7 +118,6 @@ record NodeHealth(
                 true,
                 problem(problems)
                         .or(this::missingCopy)
-                        .or(link::versionProblem)
                         .map(problem ->
                                 problem + advice().map(text -> "; " + text).orElse("")));
     }

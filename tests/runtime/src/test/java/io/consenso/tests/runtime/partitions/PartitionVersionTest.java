@@ -175,7 +175,7 @@ class PartitionVersionTest extends PartitionedTest {
     }
 
     @Test
-    void anOldNodeThatIsAddedLaterIsNotReady() {
+    void anOldNodeThatIsAddedLaterGetsAdvice() {
         upgraded.addAll(List.of(1, 2, 3, 4));
         manual.addAll(upgraded);
         found();
@@ -183,7 +183,6 @@ class PartitionVersionTest extends PartitionedTest {
         cluster.want(1, 2, 3, 4, 5);
         cluster.boot(5);
         awaitAdvice(5, "but n5 only supports version 1");
-        assertThat(cluster.on(5).health().problem().orElse("")).contains("too old");
         assertThat(cluster.isReady(1)).isTrue();
         restart(NEW, 5);
         assertThat(cluster.awaitSettled().advice()).isEmpty();

@@ -155,7 +155,7 @@ class UpgradeDuringMoveTest extends PartitionedTest {
         cluster.want(1, 2, 4);
         cluster.boot(4);
         awaitAdvice(1, "n4 only supports version 1 of the application");
-        assertThat(cluster.on(4).health().problem().orElse("")).startsWith("its build is too old");
+        assertThat(cluster.on(4).health().isReady()).as(cluster::describe).isTrue();
         assertThat(holders(cluster.awaitPlacement(any -> true))).containsExactly(List.of(n(1), n(2), n(3)));
         upgrade(4);
         assertEnds(load);
