@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.partitions;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.testkit.history.History;
@@ -74,6 +75,10 @@ final class CheckedPartition<S extends ReplicatedState> {
 
     History history() {
         return history;
+    }
+
+    List<Bytes> events() {
+        return effects.events();
     }
 
     int applied() {

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.NodeOptions;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Use;
 import io.consenso.testkit.trial.internal.check.CheckedMachine;
@@ -16,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Gives the nodes a small memory budget, and checks that their calls to all partitions draw from it. */
+/** Gives the nodes a small memory budget and short feeds, and checks that their calls to all partitions draw from it. */
 final class MemoryLimits {
     private static final long SMALL_BYTES = 128 << 10;
 
@@ -29,12 +30,21 @@ final class MemoryLimits {
     private final RunContext run;
     private final RandomGenerator random;
     private final NodeOptions options;
+    private final long feedBytes;
 
     MemoryLimits(RunContext run) {
         this.run = run;
         random = run.simulation().random("budget");
         options = NodeOptions.builder()
                 .memoryBytesMax(SMALL_BYTES << random.nextInt(3))
+                .build();
+        feedBytes = 256L << random.nextInt(4);
+    }
+
+    ReplicaOptions limit(ReplicaOptions replicas) {
+        return replicas.toBuilder()
+                .feedBytesMax(feedBytes)
+                .feedRetentionBytes(2 * feedBytes)
                 .build();
     }
 

@@ -11,6 +11,7 @@ import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.faults.Fault;
@@ -85,6 +86,7 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
     private final Versions versions;
     private final LoadFaults loads;
     private final Optional<MemoryLimits> memory;
+    private final FeedReaders feeds;
     private final long startedNanos = System.nanoTime();
     private Optional<Faults> faults = Optional.empty();
 
@@ -134,6 +136,11 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         loads = new LoadFaults(
                 context, partitions.stream().noneMatch(each -> each.kind().hasOwnFiles()));
         memory = nodeFaults.limitsMemory() ? Optional.of(new MemoryLimits(context)) : Optional.empty();
+        feeds = new FeedReaders(context, application, verdict);
+    }
+
+    private ReplicaOptions limited(ReplicaOptions options) {
+        return memory.map(limits -> limits.limit(options)).orElse(options);
     }
 
     private int lowestVersion() {
@@ -174,6 +181,10 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         versions.start(nodes, plan.faultyFor());
         loads.disturb(nodeFaults.disturbsLoads());
         callers.start(Shape.oneOf(random, plan.clients()));
+        long keptBytes = limited(shape.options()).feedBytesMax();
+        IntStream.range(0, shape.count())
+                .filter(number -> partitions.get(number).kind().hasEffects())
+                .forEach(number -> feeds.follow(number, partitions.get(number).events(), keptBytes));
         Faults injected = schedule.applyTo(simulation, nodes, this::leader);
         faults = Optional.of(injected);
         for (long left = plan.faultyFor().dividedBy(shape.interval()); left > 0; left--) {
@@ -211,6 +222,7 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
                                 .allMatch(each -> each.history().open().isEmpty())),
                 "a request is never answered");
         if (isAtRest) {
+            feeds.catchUp();
             memory.ifPresent(MemoryLimits::check);
             IntStream.range(0, shape.count()).forEach(partition -> converges(recovery, partition));
         }
@@ -226,7 +238,9 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
     }
 
     private void passInterval() {
-        verdict.pass(shape.interval());
+        if (verdict.passUntil(versions::beginsToRise, shape.interval())) {
+            versions.interruptRise();
+        }
         rules.check();
         operator.watch();
         versions.watch();
@@ -289,7 +303,7 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         public Partitions start(SimulatedNode process, Node node) throws IOException {
             int incarnation = process.incarnations();
             return shape.configure(Partitions.builder(NAME), process.peer())
-                    .options(versions.starts(process.peer()))
+                    .options(limited(versions.starts(process.peer())))
                     .engine(engine)
                     .stateMachine(partition -> {
                         if (!process.isUp() || process.incarnations() != incarnation) {

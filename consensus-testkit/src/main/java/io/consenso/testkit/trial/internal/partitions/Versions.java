@@ -32,7 +32,13 @@ final class Versions {
     /** How long the directory may act on a list after the last node has dropped it, because frames are late. */
     private static final int INTERVALS_OF_OLD_LIST = 25;
 
+    /** Reading the status of all copies after each event would be slow. */
+    private static final int EVENTS_PER_LOOK = 16;
+
+    private static final int DOWN_INTERVALS_MAX = 10;
+
     private final RunContext run;
+    private final RandomGenerator random;
     private final List<? extends CheckedPartition<?>> partitions;
     private final Declared old;
     private final Declared next;
@@ -47,6 +53,7 @@ final class Versions {
 
     private boolean mayRise;
     private boolean isCalm;
+    private boolean awaitsRise;
 
     private record Declared(int application, int library) {
         static Declared reachedBy(Replica replica) {
@@ -71,7 +78,7 @@ final class Versions {
             boolean isDrawn) {
         this.run = run;
         this.partitions = partitions;
-        RandomGenerator random = run.simulation().random("versions");
+        random = run.simulation().random("versions");
         rollsOut = isDrawn || upgrade.isPresent();
         if (upgrade.isPresent()) {
             old = new Declared(upgrade.get().old().version(), LIBRARY);
@@ -175,8 +182,33 @@ final class Versions {
         isCalm = true;
         if (rollsOut) {
             steps.pause();
-            if (replicas().anyMatch(replica -> Declared.reachedBy(replica).exceeds(old))) {
+            awaitsRise = !hasAnyRisen();
+            if (!awaitsRise) {
                 run.operator().count("versions that rise during the faults");
+            }
+        }
+    }
+
+    private boolean hasAnyRisen() {
+        return replicas().anyMatch(replica -> Declared.reachedBy(replica).exceeds(old));
+    }
+
+    /** Returns whether the first copy has just risen, after the faults have ended. */
+    boolean beginsToRise() {
+        return awaitsRise && mayRise && run.simulation().eventsFired() % EVENTS_PER_LOOK == 0 && hasAnyRisen();
+    }
+
+    /** Crashes some wanted nodes. A rise needs all copies to be ready, so the scheduled faults seldom meet one. */
+    void interruptRise() {
+        awaitsRise = false;
+        run.operator().count("rises that a crash interrupts");
+        PeerId certain = Shape.oneOf(random, run.lists().newest());
+        for (PeerId peer : run.lists().newest()) {
+            if (peer.equals(certain) || random.nextBoolean()) {
+                run.operator().note(peer + " crashes while the version rises");
+                SimulatedNode node = run.simulation().node(peer);
+                node.crash();
+                run.simulation().after(run.shape().intervals(random.nextInt(DOWN_INTERVALS_MAX)), node::restart);
             }
         }
     }
@@ -199,6 +231,7 @@ final class Versions {
                         Recovery.INTERVALS_TO_REST,
                         () -> IntStream.range(0, partitions.size()).allMatch(this::hasRisen)),
                 "not all partitions reach " + next);
+        awaitsRise = false;
         recovery.servesExcept("after the rollout", Set.of());
         if (awaitsCommands) {
             steps.restartAll();

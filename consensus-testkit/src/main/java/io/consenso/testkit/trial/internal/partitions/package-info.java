@@ -11,9 +11,11 @@
  *   <li>Disks are lost, mostly during the founding or a move. In one of eight runs, a group may lose its majority. A
  *       partition must then wait and say so, and the operator restores the directory.
  *   <li>The directory has no leader for a while. It is deleted, and restored from an old backup or an empty one.
- *   <li>A new build is rolled out, and some nodes go back first ({@code Versions}).
+ *   <li>A new build is rolled out, and some nodes go back first. Nodes crash while the version rises
+ *       ({@code Versions}).
  *   <li>Copies load slowly, or fail to load ({@code LoadFaults}).
- *   <li>The nodes have a small memory budget ({@code MemoryLimits}).
+ *   <li>The nodes have a small memory budget, and the feeds keep few events ({@code MemoryLimits}).
+ *   <li>A subscriber follows the feed of each partition that has effects ({@code FeedReaders}).
  * </ul>
  *
  * <p>The operator keeps one rule: each list has a node that knows of the founding, or that was in all lists before it.
