@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.autopilot;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
-import io.consenso.autopilot.proto.Inquiry;
+import io.consenso.autopilot.proto.ProcessState;
+import io.consenso.autopilot.proto.RawInquiry;
 import io.consenso.runtime.AutopilotChannel;
 import io.consenso.runtime.Node;
 import io.consenso.spi.Frame;
@@ -61,6 +63,12 @@ final class ReportExchange implements Transport.Receiver {
     private Optional<PeerId> firstWithGroup = Optional.empty();
     private boolean isInvalidLogged;
 
+    // Reports seldom change, so the last one of this process and of each asked peer is not converted again.
+    private final Map<PeerId, Encoded> received = new TreeMap<>();
+    private @Nullable Encoded sent;
+
+    private record Encoded(Report report, ByteString bytes) {}
+
     ReportExchange(
             Node node,
             String group,
@@ -94,12 +102,13 @@ final class ReportExchange implements Transport.Receiver {
             onReserved.retainAll(peers);
             moved = Set.copyOf(onReserved);
             answers.keySet().retainAll(peers);
+            received.keySet().retainAll(peers);
             expected.keySet().retainAll(peers);
             pollable.retainAll(peers);
             sentAtNanos.keySet().retainAll(peers);
             askers.values().removeIf(nanos -> nowNanos - nanos >= options.freshNanos());
         }
-        Frame question = frame(Inquiry.newBuilder().setAsker(asker).setAskedAtNanos(nowNanos));
+        Frame question = frame(RawInquiry.newBuilder().setAsker(asker).setAskedAtNanos(nowNanos));
         boolean isTaken = channel.isTaken();
         for (PeerId peer : peers) {
             if (noteQuestion(peer, isOverloaded.test(peer), nowNanos)) {
@@ -118,14 +127,32 @@ final class ReportExchange implements Transport.Receiver {
         return isDue;
     }
 
-    private Frame frame(Inquiry.Builder inquiry) {
-        inquiry.setState(own.get().encode());
+    private Frame frame(RawInquiry.Builder inquiry) {
+        inquiry.setState(encode(own.get()));
         if (inquiry.getAnswer()) {
             inquiry.setAnswererAnswersPolls(answersPolls);
         } else {
             inquiry.setAskerAnswersPolls(answersPolls);
         }
         return Frame.of(Bytes.wrap(inquiry.build().toByteArray()));
+    }
+
+    private synchronized ByteString encode(Report report) {
+        if (sent == null || !sent.report().equals(report)) {
+            sent = new Encoded(report, report.encode().toByteString());
+        }
+        return sent.bytes();
+    }
+
+    private synchronized Report decode(PeerId from, ByteString bytes) throws InvalidProtocolBufferException {
+        Encoded last = received.get(from);
+        if (last == null || !last.bytes().equals(bytes)) {
+            last = new Encoded(Report.decode(ProcessState.parseFrom(bytes)), bytes);
+            if (asked.contains(from)) {
+                received.put(from, last);
+            }
+        }
+        return last.report();
     }
 
     @Override
@@ -138,8 +165,8 @@ final class ReportExchange implements Transport.Receiver {
             if (frame.length() > FRAME_BYTES_MAX) {
                 throw new IllegalArgumentException("it has " + frame.length() + " bytes");
             }
-            Inquiry inquiry = Inquiry.parseFrom(frame.asByteBuffer());
-            Report report = Report.decode(inquiry.getState());
+            RawInquiry inquiry = RawInquiry.parseFrom(frame.asByteBuffer());
+            Report report = decode(from, inquiry.getState());
             // The group that a founder meets is usually its own, which it must be able to complete.
             if (report.hasGroup() && firstWithGroup().isEmpty() && own.get().phase() != Phase.FOUNDING) {
                 meetGroup(from);
@@ -175,7 +202,7 @@ final class ReportExchange implements Transport.Receiver {
      * Records a question or an answer. Returns the call that tells the scheduler whether the peer's report differs from
      * its last answer. The caller runs it outside the lock.
      */
-    private synchronized Runnable note(PeerId from, Inquiry inquiry, Report report) {
+    private synchronized Runnable note(PeerId from, RawInquiry inquiry, Report report) {
         boolean hasRoom = askers.size() < WantedReader.MEMBERS_MAX || askers.containsKey(from);
         if (!inquiry.getAnswer() && report.standing().founders().isPresent() && hasRoom) {
             askers.put(from, host.nanoTime());
@@ -198,7 +225,7 @@ final class ReportExchange implements Transport.Receiver {
         return inquiry.getAnswer() ? scheduler::onAnswer : () -> {};
     }
 
-    private boolean isNewer(Inquiry answer, @Nullable Answer known) {
+    private boolean isNewer(RawInquiry answer, @Nullable Answer known) {
         return answer.getAsker() == asker && (known == null || answer.getAskedAtNanos() - known.askedAtNanos() > 0);
     }
 
