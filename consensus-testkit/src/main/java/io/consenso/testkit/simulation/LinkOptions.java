@@ -5,6 +5,7 @@ package io.consenso.testkit.simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The behavior of one direction of a connection.
@@ -44,12 +45,12 @@ public record LinkOptions(
     /** Throws {@link IllegalArgumentException} for shares outside 0 to 1, negative durations and bounds of zero. */
     public LinkOptions {
         for (double share : new double[] {tail, loss, duplication, replay, corruption}) {
-            require(share >= 0 && share <= 1, "a share is from 0 to 1, not " + share);
+            require(share >= 0 && share <= 1, () -> "a share is from 0 to 1, not " + share);
         }
         for (Duration duration : List.of(delayMin, delayMean, tailMax, replayWithin)) {
-            require(!duration.isNegative(), "negative duration: " + duration);
+            require(!duration.isNegative(), () -> "negative duration: " + duration);
         }
-        require(queuedMax > 0 && bytesPerSecond > 0 && queuedBytesMax >= 0, "no frame would pass");
+        require(queuedMax > 0 && bytesPerSecond > 0 && queuedBytesMax >= 0, () -> "no frame would pass");
     }
 
     /** @deprecated Start with {@link #reliable}. This sets no limit on the bandwidth. */
@@ -175,9 +176,9 @@ public record LinkOptions(
         return values.toOptions();
     }
 
-    private static void require(boolean isAllowed, String message) {
+    private static void require(boolean isAllowed, Supplier<String> message) {
         if (!isAllowed) {
-            throw new IllegalArgumentException(message);
+            throw new IllegalArgumentException(message.get());
         }
     }
 
