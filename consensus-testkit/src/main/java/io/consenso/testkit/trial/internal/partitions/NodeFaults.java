@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Which faults of whole nodes a run has drawn. Half of the runs have none before the partitions are at rest, so that
- * they spend their time on moves. The regression seeds of the lab rely on being in that half.
+ * they spend their time on moves.
  *
  * @param rollsOut whether a new version is rolled out, also without an upgrade of the application
  * @param disturbsLoads whether copies load slowly or fail to load while the other faults last
