@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -38,7 +39,7 @@ public final class ReplicaLoader<T> {
     private final Runnable onResult;
     private final Consumer<T> discard;
     private final Surroundings surroundings = Surroundings.capture();
-    private final SortedSet<Integer> pending = new ConcurrentSkipListSet<>();
+    private final NavigableSet<Integer> pending = new ConcurrentSkipListSet<>();
 
     /** When each load in progress began. Changes under the lock of this. */
     private final Map<Integer, Long> beganNanos = new ConcurrentSkipListMap<>();

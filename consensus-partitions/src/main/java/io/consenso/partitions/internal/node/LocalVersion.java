@@ -11,6 +11,7 @@ import io.consenso.partitions.proto.NodeVersion;
 import io.consenso.partitions.proto.Reply;
 import io.consenso.partitions.proto.SetVersion;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,7 +50,7 @@ final class LocalVersion implements VersionCeiling {
 
     /** Returns the highest version that a copy has had in this process, or {@link Version#FIRST} if none has started. */
     Version logged() {
-        return logged.get();
+        return Objects.requireNonNull(logged.get());
     }
 
     void onReply(Reply reply) {

@@ -15,6 +15,7 @@ import io.consenso.partitions.proto.NodeRecord;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -72,7 +73,7 @@ record NodeHealth(
     /** Returns the health of the copies. */
     Health health() {
         Map<Integer, Duty> duties = agent.desired().duties();
-        SortedMap<Integer, String> problems = new TreeMap<>();
+        NavigableMap<Integer, String> problems = new TreeMap<>();
         // Read before and after the running copies, because a copy may change sides meanwhile.
         Set<Integer> unloaded = new HashSet<>(replicas.unloaded());
         for (Map.Entry<Integer, HeldReplica> each : replicas.all().entrySet()) {

@@ -43,7 +43,6 @@ public final class PartitionNode {
     private static final Logger LOG = ForeignText.logger(PartitionNode.class);
     private static final long QUIET_NANOS = Duration.ofSeconds(6).toNanos();
 
-    private final Settings settings;
     private final String name;
     private final String self;
     private final Host host;
@@ -67,7 +66,6 @@ public final class PartitionNode {
 
     private PartitionNode(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
             throws IOException {
-        this.settings = settings;
         self = node.self().value();
         name = settings.names().set() + "/" + self;
         host = node.host();
