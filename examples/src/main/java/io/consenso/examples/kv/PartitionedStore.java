@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -120,7 +121,7 @@ final class PartitionedStore {
 
     /** A copy that halts usually fails alone. The health tells when the node needs a new process. */
     private void exitIfNotLive() {
-        Optional<Throwable> cause = lastHalt.get();
+        Optional<Throwable> cause = Objects.requireNonNull(lastHalt.get());
         if (cause.isPresent() && !partitions.health().isLive() && !isEnding.getAndSet(true)) {
             KvNode.exitAfterHalt(cause.get());
         }

@@ -29,12 +29,10 @@ import org.slf4j.LoggerFactory;
 /** Copies that cannot load, load slowly or halt. The hooks get the node and the partition. */
 @Tag("slow")
 class FailingCopyTest extends PartitionedTest {
-    private static final BiConsumer<Integer, Integer> NOTHING = (node, partition) -> {};
-
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
-    private BiConsumer<Integer, Integer> onCreate = NOTHING;
-    private BiConsumer<Integer, Integer> onRestore = NOTHING;
-    private BiConsumer<Integer, Integer> onApply = NOTHING;
+    private BiConsumer<Integer, Integer> onCreate = (anyNode, anyPartition) -> {};
+    private BiConsumer<Integer, Integer> onRestore = (anyNode, anyPartition) -> {};
+    private BiConsumer<Integer, Integer> onApply = (anyNode, anyPartition) -> {};
     private int failures;
     private int inFactory;
     private int loading;
@@ -174,8 +172,8 @@ class FailingCopyTest extends PartitionedTest {
         onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
         var unused = cluster.member(1).add(0);
         cluster.runUntil(() -> failures > 0);
-        onApply = NOTHING;
-        onCreate = NOTHING;
+        onApply = (anyNode, anyPartition) -> {};
+        onCreate = (anyNode, anyPartition) -> {};
         awaitDeletion("n1 orders.0-of-2");
         assertThat(cluster.await(cluster.member(2).read(0))).isEqualTo(2);
     }
@@ -212,7 +210,7 @@ class FailingCopyTest extends PartitionedTest {
         onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
         var unused = cluster.member(1).add(0);
         cluster.runUntil(() -> failures > 0);
-        onApply = NOTHING;
+        onApply = (anyNode, anyPartition) -> {};
         cluster.awaitSettled();
         assertThat(cluster.await(cluster.member(1).add(0))).isEqualTo(4);
         cluster.run(1_000);
@@ -256,7 +254,7 @@ class FailingCopyTest extends PartitionedTest {
         assertThat(cluster.on(1).health().isLive()).isTrue();
         assertThat(cluster.on(1).health().problem().orElseThrow()).contains("orders.0-of-2", "odd value");
 
-        onRestore = NOTHING;
+        onRestore = (anyNode, anyPartition) -> {};
         cluster.awaitReady(1);
         addToAll(cluster.member(1), 3);
     }
@@ -269,7 +267,7 @@ class FailingCopyTest extends PartitionedTest {
         List.of(1, 2, 3).forEach(cluster::awaitReady);
         assertThat(cluster.await(cluster.member(1).read(1))).isEqualTo(1);
 
-        onRestore = NOTHING;
+        onRestore = (anyNode, anyPartition) -> {};
         cluster.awaitSettled();
         addToAll(cluster.member(1), 2);
     }
@@ -286,7 +284,7 @@ class FailingCopyTest extends PartitionedTest {
         }
         assertThat(cluster.await(cluster.member(1).add(1))).isEqualTo(2);
 
-        onApply = NOTHING;
+        onApply = (anyNode, anyPartition) -> {};
         cluster.awaitSettled();
         addToAll(cluster.member(2), 3);
     }
@@ -298,7 +296,7 @@ class FailingCopyTest extends PartitionedTest {
         addToAll(cluster.member(2), 2);
         cluster.until(() -> !cluster.isReady(1));
         assertThat(cluster.on(1).health().isLive()).isTrue();
-        onApply = NOTHING;
+        onApply = (anyNode, anyPartition) -> {};
         cluster.awaitSettled();
 
         onApply = inFirstPartition(List.of(1), () -> {
@@ -306,7 +304,7 @@ class FailingCopyTest extends PartitionedTest {
         });
         addToAll(cluster.member(2), 3);
         cluster.until(() -> !cluster.isReady(1));
-        onApply = NOTHING;
+        onApply = (anyNode, anyPartition) -> {};
         cluster.run(4_000);
         assertThat(cluster.on(1).health().isLive()).isTrue();
         assertThat(cluster.on(1).health().problem().orElseThrow()).contains("halted");
@@ -401,7 +399,7 @@ class FailingCopyTest extends PartitionedTest {
         cluster.want(1, 2, 3, 4);
         cluster.boot(1);
         cluster.run(3_000);
-        onRestore = NOTHING;
+        onRestore = (anyNode, anyPartition) -> {};
         assertThat(cluster.simulation.runUntil(() -> cluster.on(1).replicas().containsKey(0), Duration.ofSeconds(6)))
                 .isFalse();
         assertThat(cluster.replicasOf(cluster.group(0)))
@@ -416,7 +414,7 @@ class FailingCopyTest extends PartitionedTest {
         cluster.run(2_000);
         assertThat(cluster.refusedStart(1).orElseThrow()).isInstanceOf(NumberFormatException.class);
 
-        onRestore = NOTHING;
+        onRestore = (anyNode, anyPartition) -> {};
         cluster.options.libraryVersion(4);
         restart(1);
         cluster.run(2_000);

@@ -24,6 +24,7 @@ import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,11 @@ final class SmallNode {
         PeerId self = PeerId.of("n" + number);
         Node node = Node.start(
                 NettyTransport.bind(
-                        self, Map.of(self, new InetSocketAddress("127.0.0.1", Integer.parseInt(args[5 + number])))),
+                        self,
+                        Map.of(
+                                self,
+                                new InetSocketAddress(
+                                        InetAddress.getLoopbackAddress(), Integer.parseInt(args[5 + number])))),
                 RocksStorage.at(volume.resolve("data")));
         Partitions orders = Partitions.builder("orders")
                 .partitions(COUNT)
