@@ -211,8 +211,10 @@ final class Recovery {
         return settled.isPresent();
     }
 
+    /** A placement may be a moment old, and still show a disk as full. */
     private boolean isTrue(Placement placement) {
         return placement.nodes().stream().map(Placement.Member::id).toList().equals(List.copyOf(lists.newest()))
+                && placement.nodes().stream().allMatch(node -> node.freeBytes().orElse(1) > 0)
                 && placement
                         .directory()
                         .holders()
