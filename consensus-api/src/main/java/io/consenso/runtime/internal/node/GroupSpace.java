@@ -12,7 +12,7 @@ import java.util.List;
  * <ul>
  *   <li>A group that is {@linkplain SpaceReserve#exempt exempt} always has space.
  *   <li>A group that refuses commands and should get other voters stores the commands that its leader already has, because
- *       the change of the members comes after them in the log. A replica that is far behind gives up after 4 MiB.
+ *       the change of the members comes after them in the log. All such groups of a node share 4 MiB.
  * </ul>
  *
  * <p>Thread-safe, unless a method says otherwise.
@@ -22,7 +22,6 @@ public final class GroupSpace {
     private final boolean isExempt;
     private volatile boolean wantsOtherVoters;
     private volatile boolean isRefusing;
-    private volatile long graceBytes = SpaceReserve.GRACE_BYTES;
 
     GroupSpace(SpaceReserve reserve, String group) {
         this.reserve = reserve;
@@ -36,7 +35,7 @@ public final class GroupSpace {
 
     /** Returns whether this replica stores no more commands. */
     public boolean isFull() {
-        return reserve.isFull() && !isExempt && !(wantsOtherVoters && isRefusing && graceBytes > 0);
+        return reserve.isFull() && !isExempt && !(wantsOtherVoters && isRefusing && reserve.hasRoomForMoves());
     }
 
     /** Returns whether this replica may fetch a snapshot. */
@@ -54,8 +53,7 @@ public final class GroupSpace {
         } else if (isFull()) {
             return false;
         }
-        long leftBytes = graceBytes - Entry.sizeOf(entries);
-        graceBytes = leftBytes;
+        reserve.admittedForMove(Entry.sizeOf(entries));
         return true;
     }
 
@@ -70,8 +68,5 @@ public final class GroupSpace {
     /** Sets whether the leader refuses commands for lack of space. Loop lane. */
     public void setRefusing(boolean refuses) {
         isRefusing = refuses;
-        if (!reserve.isLow()) {
-            graceBytes = SpaceReserve.GRACE_BYTES;
-        }
     }
 }

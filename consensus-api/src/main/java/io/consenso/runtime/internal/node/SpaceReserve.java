@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.node;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tells whether the storage of a node has space, and how much of its reserve commands may still use. Thread-safe to
@@ -20,6 +21,7 @@ public final class SpaceReserve {
     private static final int GRACE_WRITES = 32;
 
     private final Set<String> exempt = ConcurrentHashMap.newKeySet();
+    private final AtomicLong moveBytes = new AtomicLong();
     private volatile boolean isLow;
 
     private volatile boolean isFull;
@@ -45,6 +47,15 @@ public final class SpaceReserve {
         return exempt.contains(group);
     }
 
+    boolean hasRoomForMoves() {
+        return moveBytes.get() < GRACE_BYTES;
+    }
+
+    /** Counts entries that a moving group stores although the disk is full. Any thread. */
+    void admittedForMove(long bytes) {
+        moveBytes.addAndGet(bytes);
+    }
+
     /** Counts a write of this size against the reserve. Log lane. */
     void written(long bytes) {
         graceBytes -= Math.max(GRACE_BYTES / GRACE_WRITES, bytes);
@@ -60,6 +71,7 @@ public final class SpaceReserve {
         isLow = !hasSpace;
         isFull = isLow && graceBytes <= 0;
         if (hasSpace) {
+            moveBytes.set(0);
             graceBytes = GRACE_BYTES;
         }
     }
