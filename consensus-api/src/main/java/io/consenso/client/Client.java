@@ -122,7 +122,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         routes = new Routes(transport, group, refusals, lane, random.nextLong());
         commands = new Commands(routes, completions, options, random);
         calls = new Calls(routes);
-        feed = new FeedCalls(this, options.requestTimeout());
+        feed = new FeedCalls(this, options.requestTimeout(), transport instanceof ClientBudget.Source);
         subscriptions = new Subscriptions("client of " + group, host, feed, budget.pagesAhead());
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Reads the change feed of a group, with one request for each page. The replica answers when it has events. */
-record FeedCalls(Client client, Duration timeout) implements Subscriptions.Source {
+record FeedCalls(Client client, Duration timeout, boolean hasSmallPages) implements Subscriptions.Source {
     @Override
     public CompletableFuture<FeedPage> read(EventPosition from) {
         return read(from, false);
@@ -29,7 +29,8 @@ record FeedCalls(Client client, Duration timeout) implements Subscriptions.Sourc
 
     private CompletableFuture<FeedPage> read(EventPosition from, boolean isLarge) {
         int waitMillis = (int) Math.min(Integer.MAX_VALUE, Client.nanosOf(timeout) / 2_000_000);
-        FeedRequest.Builder request = FeedRequest.newBuilder().setFrom(Place.encode(from));
+        FeedRequest.Builder request =
+                FeedRequest.newBuilder().setFrom(Place.encode(from)).setSmall(hasSmallPages);
         return call(request.setWaitMillis(waitMillis).setLarge(isLarge), answer -> {
             FeedReply reply = answer.reply().getFeed();
             EventPosition next = Place.decode(reply.getNext());

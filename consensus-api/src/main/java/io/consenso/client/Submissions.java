@@ -7,6 +7,7 @@ import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.VirtualCallers;
+import io.consenso.spi.BudgetCut;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
@@ -24,7 +25,11 @@ final class Submissions implements CallbackExecutor.Batch {
     /** What the budget counts for a request besides its bytes. */
     private static final int REQUEST_COST_BYTES = 192;
 
+    /** A client that holds less may use the part of a shared budget that long queues must leave. */
+    private static final int SHORT_QUEUE_BYTES = 128 << 10;
+
     private final ClientOptions options;
+    private final MemoryBudget budget;
     private final int requestBytesMax;
     private final Host host;
     private final Host.Lane lane;
@@ -54,6 +59,7 @@ final class Submissions implements CallbackExecutor.Batch {
             Callbacks callbacks,
             Runnable begin) {
         this.options = options;
+        this.budget = budget;
         this.requestBytesMax = requestBytesMax;
         this.host = host;
         this.lane = lane;
@@ -111,7 +117,8 @@ final class Submissions implements CallbackExecutor.Batch {
                 || (pending > 0 && pendingBytes + request.bytes > options.pendingBytesMax());
         if (isClosed) {
             throw closed();
-        } else if (request.isReleased || (!isFull && memory.tryAcquire(cost(request)))) {
+        } else if (request.isReleased
+                || (!isFull && leavesRoomForOthers(request) && memory.tryAcquire(cost(request)))) {
             return;
         } else if (!tryReserve(request)) {
             throw new ConsensusException.Overloaded(
@@ -119,6 +126,13 @@ final class Submissions implements CallbackExecutor.Batch {
                             + (isFull ? "" : ", and the memory budget that all partitions share has no room for more"));
         }
         memory.acquire(cost(request));
+    }
+
+    /** The budget alone would let each partition without a leader take eight ninths of what is left. */
+    private boolean leavesRoomForOthers(Request<?> request) {
+        MemoryBudget.Use use = MemoryBudget.Use.LOCAL_REQUESTS;
+        return memory.heldBytes() < SHORT_QUEUE_BYTES
+                || budget.usedBytes(use) + cost(request) <= budget.bytesMax(use) * BudgetCut.QUEUE_PART;
     }
 
     private static long cost(Request<?> request) {

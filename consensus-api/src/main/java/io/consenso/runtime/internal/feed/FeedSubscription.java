@@ -192,7 +192,8 @@ final class FeedSubscription implements Flow.Subscription {
     private void begin(FeedPage page) {
         Bytes encoded = page.events();
         boolean isLarge = encoded.length() > LARGE_PAGE_BYTES;
-        hasPermit = isLarge && aheadPermits.tryAcquire();
+        boolean isBehind = isLarge || (source.hasSmallPages() && encoded.length() > LARGE_PAGE_BYTES / 4);
+        hasPermit = isBehind && aheadPermits.tryAcquire();
         awaitsDemand = isLarge && !hasPermit && demand.get() == 0 && hasOneEvent(encoded);
         if (awaitsDemand) {
             return;

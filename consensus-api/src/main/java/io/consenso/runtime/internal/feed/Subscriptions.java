@@ -46,6 +46,11 @@ public final class Subscriptions {
         default CompletableFuture<FeedPage> readAhead(EventPosition from) {
             return read(from);
         }
+
+        /** Returns whether {@link #read} asks for a quarter of the usual page, because many groups share the heap. */
+        default boolean hasSmallPages() {
+            return false;
+        }
     }
 
     public Subscriptions(String name, Host host, Source source) {

@@ -19,6 +19,7 @@ import java.util.function.Function;
 /** Answers the requests of remote subscribers. Each asks for one page at a time, so a replica keeps no state for it. */
 record RemoteFeed(ReplicaContext context, ServedReplica replica) {
     private static final int PAGE_BYTES = 256 << 10;
+    private static final int SMALL_PAGE_BYTES = 64 << 10;
 
     /**
      * The size of a page if the client asks for large pages and memory allows them. Under load, a round trip takes as
@@ -39,7 +40,8 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
         long waitMillis = Math.min(WAIT_MILLIS_MAX, Integer.toUnsignedLong(request.getWaitMillis()));
         long untilNanos = context.host().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         long spareBytes = context.node().budget().bytesMax(MemoryBudget.Use.CLIENT_OUTPUT) / 8;
-        int pageBytes = (int) Math.max(PAGE_BYTES, request.getLarge() ? Math.min(PAGE_BYTES_MAX, spareBytes) : 0);
+        int usualBytes = request.getSmall() ? SMALL_PAGE_BYTES : PAGE_BYTES;
+        int pageBytes = (int) Math.max(usualBytes, request.getLarge() ? Math.min(PAGE_BYTES_MAX, spareBytes) : 0);
         int bytesMax = Math.min(pageBytes, context.transport().frameBytesMax() / 2);
         return replica.readFeed(Place.decode(request.getFrom()), bytesMax, untilNanos)
                 .handle((page, failure) -> {
