@@ -19,8 +19,7 @@ final class RaiseVersionCommand extends GroupCommand {
 
     @Override
     int runOnAll(RemotePartitions partitions) {
-        // The first partition decides for all, so a refusal changes nothing. The other calls wait until they have
-        // followed.
+        // The first partition decides for all, so a refusal changes nothing. The other calls only wait.
         partitions.admin(0).raiseVersion().join();
         int code =
                 printOutcomes(partitions, admin -> sentence(admin.raiseVersion().join()));
