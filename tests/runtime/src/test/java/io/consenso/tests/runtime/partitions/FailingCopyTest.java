@@ -11,7 +11,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.consenso.CommandContext;
 import io.consenso.GroupIdentity;
 import io.consenso.Role;
-import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.StoredGroup;
 import java.io.IOException;
@@ -290,24 +289,25 @@ class FailingCopyTest extends PartitionedTest {
     }
 
     @Test
-    void aHaltedCopyStartsAgainUnlessAnInvariantIsBroken() {
+    void aHaltedCopyStartsAgainUnlessItsStateDiffers() {
         found(2);
         onApply = inFirstPartition(List.of(1), FailingCopyTest::overflow);
         addToAll(cluster.member(2), 2);
         cluster.until(() -> !cluster.isReady(1));
         assertThat(cluster.on(1).health().isLive()).isTrue();
         onApply = (anyNode, anyPartition) -> {};
-        cluster.awaitSettled();
+        var settled = cluster.awaitSettled();
 
-        onApply = inFirstPartition(List.of(1), () -> {
-            throw new InvariantViolation("wrong");
-        });
+        // An exception is a rejection, which a leader would give to the caller.
+        int follower =
+                PartitionedCluster.number(settled.partitions().get(0).leader().orElseThrow()) % 3 + 1;
+        onApply = inFirstPartition(List.of(follower), FailingCopyTest::misread);
         addToAll(cluster.member(2), 3);
-        cluster.until(() -> !cluster.isReady(1));
+        cluster.until(() -> !cluster.isReady(follower));
         onApply = (anyNode, anyPartition) -> {};
         cluster.run(4_000);
-        assertThat(cluster.on(1).health().isLive()).isTrue();
-        assertThat(cluster.on(1).health().problem().orElseThrow()).contains("halted");
+        assertThat(cluster.on(follower).health().isLive()).isTrue();
+        assertThat(cluster.on(follower).health().problem().orElseThrow()).contains("halted");
     }
 
     @Test
