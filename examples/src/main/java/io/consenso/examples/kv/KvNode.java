@@ -40,7 +40,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -48,6 +50,7 @@ import org.slf4j.Logger;
 final class KvNode implements Closeable {
     private static final Logger LOG = ForeignText.logger(KvNode.class);
     private static final int HALT_LENGTH_MAX = 4_000;
+    private static final long REDIRECT_NANOS = TimeUnit.SECONDS.toNanos(10);
     static final String CLUSTER = "kv";
     static final String GROUP = "kv";
     static final String HAS_PARTITIONS =
@@ -55,6 +58,7 @@ final class KvNode implements Closeable {
 
     private final Parts parts = new Parts();
     private @Nullable Partitions partitions;
+    private IntSupplier clientCount = () -> 0;
 
     private KvNode() {}
 
@@ -153,6 +157,7 @@ final class KvNode implements Closeable {
         Files.createDirectories(settings.data());
         int connections = settings.node().connectionsMax();
         ClientMemory clients = ClientMemory.ofHeap(Math.max(1, connections / 2));
+        clientCount = clients::connections;
         NodeOptions limits = settings.node().toBuilder()
                 .connectionsMax(connections - connections / 2)
                 .build();
@@ -260,13 +265,21 @@ final class KvNode implements Closeable {
     /** Closes the node in a shutdown hook. The exit code is 1 if it is unwanted, but its data is still needed. */
     void shutDown() {
         try (parts) {
-            if (partitions != null) {
-                partitions.drain();
+            if (partitions != null && partitions.drain()) {
+                awaitClients();
             }
         } catch (TimeoutException | InterruptedException e) {
             System.err.println("kv: the drain has not finished: " + e.getMessage());
             // In a shutdown hook, only this changes the exit code.
             Runtime.getRuntime().halt(1);
+        }
+    }
+
+    /** A client learns the new master of a slot only from its next request to the old one. */
+    private void awaitClients() throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        while (clientCount.getAsInt() > 0 && System.nanoTime() - beganNanos < REDIRECT_NANOS) {
+            Thread.sleep(100);
         }
     }
 

@@ -49,7 +49,7 @@ public final class ClientMemory {
         return connectionsMax;
     }
 
-    synchronized int connections() {
+    public synchronized int connections() {
         return connections;
     }
 
