@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class CopyExchange {
     private static final Gson JSON = new Gson();
     private static final long RETRY_MILLIS = 200;
-    /** Nobody confirms the last confirmation, so it is sent this many times. */
+    /** The last message is not acknowledged, so it is sent this many times. */
     private static final int LAST_ROUNDS = 5;
 
     private final Transport transport;

@@ -7,7 +7,7 @@ import io.consenso.partitions.proto.SetIdentity;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** Keeps a remote client with the set of partitions that has answered its first call. Lane of the channel only. */
+/** Keeps a remote client with the set of partitions that serves its first call. Lane of the channel only. */
 final class SetFilter {
     /** As long as the client of a group waits before it follows another history. */
     private static final long REPLACED_AFTER_NANOS = Duration.ofSeconds(2).toNanos();
@@ -21,6 +21,9 @@ final class SetFilter {
     boolean accepts(Located answer, boolean mayChangeSet, long nowNanos) {
         SetIdentity set = answer.getSet();
         if (set.getId() == 0 || !answer.hasLayout()) {
+            return true;
+        } else if (own.getId() == 0 && !answer.getHolding().getServes()) {
+            // A node whose data a restore has replaced still leads the client to the restored set.
             return true;
         } else if (!isOwn(set)) {
             // Between two searches, the own set is silent because it is not asked.
