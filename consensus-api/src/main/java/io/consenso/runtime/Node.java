@@ -4,6 +4,7 @@ package io.consenso.runtime;
 
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.internal.version.VersionCeilings;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.LogLane;
 import io.consenso.runtime.internal.node.NodeResources;
@@ -45,6 +46,10 @@ import org.slf4j.Logger;
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = ForeignText.logger(Node.class);
+
+    static {
+        VersionCeilings.findWith(node -> ((Node) node).resources().versionCeilings());
+    }
 
     private final NodeResources resources;
     private final Closeable shared;

@@ -12,7 +12,6 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.ReplicaFigures;
-import io.consenso.internal.version.VersionCeiling;
 import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.node.NodeResources;
 import io.consenso.spi.Log;
@@ -154,13 +153,6 @@ public final class NodeAccess {
     /** Lets the next replica of the group ignore the clients that fail this test. Null withdraws the test. */
     public void restrictClients(String group, @Nullable Predicate<PeerId> isServed) {
         resources.addresses().clients().restrict(group, isServed);
-    }
-
-    /** Limits the version of the covered replicas that start from now on, until the result is run. */
-    @SuppressWarnings("exports") // only the partitions call it
-    public Runnable limitVersions(VersionCeiling ceiling) {
-        resources.versionCeilings().add(ceiling);
-        return () -> resources.versionCeilings().remove(ceiling);
     }
 
     /** Sets whether the replica ignores all clients. It then leads only if no voter that serves them can. */

@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.client.ClientOptions;
 import io.consenso.internal.advice.WaitLog;
+import io.consenso.internal.version.VersionCeilings;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Names;
@@ -80,7 +81,7 @@ public final class PartitionNode {
         reader = new ListReader(settings, wanted, node, replicas::addNode);
         agent = new Agent(settings, node, channel, store, replicas);
         LocalVersion version = new LocalVersion(settings);
-        removeCeiling = access.limitVersions(version);
+        removeCeiling = VersionCeilings.add(node, version);
         link = new DirectoryLink(settings, channel, host, store, replicas, agent, reader, version);
         drain = new Drain(settings, host, self, store, agent, reader);
         lookups = new Lookups(channel, store, replicas, agent, reader, link);
