@@ -48,6 +48,7 @@
     <module>tests/coordination</module>
     <module>integrations/kubernetes</module>
     <module>integrations/micrometer</module>
+    <module>integrations/s3</module>
     <module>cli</module>
     <module>examples</module>
     <module>integrations/jackson2</module>
@@ -107,6 +108,7 @@
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <gson.version>2.15.0</gson.version>
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.1.8</jackson3.version>
@@ -189,6 +191,11 @@
       <dependency>
         <groupId>io.consenso</groupId>
         <artifactId>consensus-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -85,6 +85,11 @@
       </dependency>
       <dependency>
         <groupId>io.consenso</groupId>
+        <artifactId>consensus-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
         <artifactId>consensus-shedlock</artifactId>
         <version>${project.version}</version>
       </dependency>

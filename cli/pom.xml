@@ -42,6 +42,11 @@
       <artifactId>consensus-storage-rocksdb</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

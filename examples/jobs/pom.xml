@@ -45,6 +45,11 @@
       <artifactId>consensus-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
     </dependency>

@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
+      <artifactId>consensus-s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
       <artifactId>consensus-testkit</artifactId>
     </dependency>
     <dependency>

@@ -1,0 +1,172 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Bytes;
+import io.consenso.spi.ArchiveStore;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The tests with a real server are in tests/processes. */
+@Tag("process")
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class FailingServerTest {
+    private static final Properties BEFORE = (Properties) System.getProperties().clone();
+    private static final Bytes MORE_THAN_THE_BUFFERS = Bytes.wrap(new byte[16 << 20]);
+    private static SSLContext tls;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final CountDownLatch requested = new CountDownLatch(1);
+    private ServerSocket listener;
+    private ArchiveStore store;
+
+    @BeforeAll
+    static void configure(@TempDir Path directory) throws Exception {
+        X509Bundle certificate = new CertificateBuilder()
+                .subject("CN=s3")
+                .addSanIpAddress("127.0.0.1")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        tls = SSLContext.getInstance("TLS");
+        tls.init(certificate.toKeyManagerFactory().getKeyManagers(), null, null);
+        KeyStore trusted = KeyStore.getInstance("JKS");
+        trusted.load(null, null);
+        trusted.setCertificateEntry("s3", certificate.getCertificate());
+        try (OutputStream out = Files.newOutputStream(directory.resolve("trusted"))) {
+            trusted.store(out, new char[0]);
+        }
+        System.setProperty(
+                "javax.net.ssl.trustStore", directory.resolve("trusted").toString());
+        System.setProperty("aws.accessKeyId", "test-key");
+        System.setProperty("aws.secretAccessKey", "test-secret");
+        System.setProperty("aws.disableEc2Metadata", "true");
+    }
+
+    @AfterAll
+    static void restoreProperties() {
+        System.setProperties(BEFORE);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        threads.shutdownNow();
+        listener.close();
+        store.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http", "https"})
+    void aBlockedUploadTimesOut(String scheme) throws Exception {
+        serve(scheme, "3s", "");
+        // On a slow machine, the first call may spend its time on loading classes.
+        while (requested.getCount() > 0) {
+            assertThatThrownBy(() -> store.put("a", MORE_THAN_THE_BUFFERS))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageEndingWith("timed out after 3 s");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http", "https"})
+    void closeEndsABlockedUpload(String scheme) throws Exception {
+        serve(scheme, "1h", "");
+        Future<?> upload = threads.submit(() ->
+                assertThatThrownBy(() -> store.put("a", MORE_THAN_THE_BUFFERS)).isInstanceOf(IOException.class));
+        requested.await();
+        Thread.sleep(500);
+        assertThat(upload).isNotDone();
+        store.close();
+        upload.get();
+        assertThatThrownBy(() -> store.get("a")).hasMessageEndingWith("the store is closed");
+    }
+
+    @Test
+    void aDownloadThatTricklesTimesOut() throws Exception {
+        serve("http", "2s", "HTTP/1.1 200 OK\r\nContent-Length: 100000\r\n\r\n");
+        while (requested.getCount() > 0) {
+            assertThatThrownBy(() -> store.get("a")).hasMessageEndingWith("timed out after 2 s");
+        }
+    }
+
+    @Test
+    void aMissingPageOfAProxyIsNoMissingObject() throws Exception {
+        serve("http", "1m", "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
+        assertThatThrownBy(() -> store.get("a")).hasMessageContaining("404");
+    }
+
+    @Test
+    void aWebPageIsNoEmptyListing() throws Exception {
+        serve("http", "1m", "HTTP/1.1 200 OK\r\nContent-Length: 13\r\n\r\n<html></html>");
+        assertThatThrownBy(() -> store.list("", "", 10)).hasMessageEndingWith("check the endpoint");
+    }
+
+    @Test
+    void aRefusedConnectionNamesTheServer() throws Exception {
+        listen("http", "1m");
+        listener.close();
+        assertThatThrownBy(() -> store.get("a"))
+                .hasMessageMatching("cannot read s3://bucket/a at http://127.0.0.1:\\d+: .*refused.*");
+    }
+
+    private void listen(String scheme, String timeout) throws IOException {
+        listener = scheme.equals("https") ? tls.getServerSocketFactory().createServerSocket() : new ServerSocket();
+        listener.setReceiveBufferSize(4096);
+        listener.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
+        store = new S3ArchiveProvider()
+                .open("s3://bucket?region=us-east-1&timeout=" + timeout + "&endpoint=" + scheme + "://127.0.0.1:"
+                        + listener.getLocalPort());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // each task ends with the exception of its closed socket
+    private void serve(String scheme, String timeout, String answer) throws IOException {
+        listen(scheme, timeout);
+        threads.submit(() -> {
+            while (true) {
+                Socket socket = listener.accept();
+                threads.submit(() -> answer(socket, answer));
+            }
+        });
+    }
+
+    /** Reads only the first byte of the request. After an answer, it keeps sending single bytes. */
+    private Void answer(Socket socket, String answer) throws IOException, InterruptedException {
+        try (socket) {
+            if (socket.getInputStream().read() >= 0) {
+                requested.countDown();
+            }
+            socket.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+            while (true) {
+                Thread.sleep(100);
+                socket.getOutputStream().write(new byte[answer.isEmpty() ? 0 : 1]);
+            }
+        }
+    }
+}
