@@ -65,6 +65,9 @@ module io.consenso.api {
     exports io.consenso.internal.version to
             io.consenso.partitions;
     exports io.consenso.runtime;
+    exports io.consenso.runtime.internal.commandlog to
+            consensus.cli,
+            io.consenso.testkit;
     exports io.consenso.runtime.internal.core to
             io.consenso.testkit;
     exports io.consenso.runtime.internal.timer to

@@ -53,9 +53,9 @@ class PackageLineTest {
     /** The core, and what it is built on. */
     private static final List<String> CORE = inRuntime("wire node core core.log core.request core.apply core.loop");
 
-    private static final List<String> FEATURES =
-            inRuntime("bootstrap space leadership quiescence health version membership"
-                    + " clock divergence finality files feed timer effects check migration snapshot repair remote");
+    private static final List<String> FEATURES = inRuntime(
+            "bootstrap space leadership quiescence health version membership"
+                    + " clock divergence finality files feed timer effects check migration snapshot repair commandlog remote");
 
     private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica"))
             .flatMap(List::stream)

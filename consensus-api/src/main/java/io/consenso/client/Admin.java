@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
+import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
@@ -22,6 +23,7 @@ import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.InspectRequest;
 import io.consenso.runtime.proto.MemberReport;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
@@ -185,6 +187,21 @@ public final class Admin implements GroupAdmin {
                     reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
                     reply.hasProblem() ? Optional.of(ForeignText.line(reply.getProblem())) : Optional.empty());
         });
+    }
+
+    /**
+     * Asks the leader, or else another replica with a state, about its log or its state. Fails with {@code ChangeRefused}
+     * if the replica does not know the topic.
+     *
+     * @hidden Only the command line needs it. The topics and their formats are internal.
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that Javadoc allows the tag "hidden" on methods
+    public CompletableFuture<Bytes> inspect(String topic, Bytes question) {
+        ClientRequest.Builder request = ClientFrame.newRequest()
+                .setInspect(InspectRequest.newBuilder()
+                        .setTopic(topic)
+                        .setQuestion(ByteString.copyFrom(question.asByteBuffer())));
+        return client.call(request, Routes::any, timeout, Calls.Answer::value);
     }
 
     /** Takes a snapshot on a member. Returns the index of the last entry in it. */

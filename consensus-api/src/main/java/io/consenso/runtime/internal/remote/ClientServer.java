@@ -341,6 +341,10 @@ public final class ClientServer implements Transport.Receiver {
             PeerId client, ClientRequest request, AnswerBackpressure backpressure) {
         if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
+        } else if (request.hasInspect()) {
+            Bytes question = Bytes.wrap(request.getInspect().getQuestion().toByteArray());
+            return replica.inspect(request.getInspect().getTopic(), question)
+                    .thenApply(value -> answer(client, backpressure, Frame.of(value)));
         } else if (request.hasForwardTo()) {
             return members.forward(request).thenApply(CallAnswer::new);
         } else if (RemoteCalls.needsLeader(request) && !leads()) {

@@ -58,6 +58,9 @@ public interface ServedReplica {
     /** Returns the outcome of the check at this entry. */
     CheckReply checked(long index);
 
+    /** Answers the question of an administrator without blocking. Throws if the topic is unknown. */
+    CompletableFuture<Bytes> inspect(String topic, Bytes question);
+
     List<Divergence> divergences();
 
     List<String> overruledReplies();

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.replica;
 import io.consenso.DiskState;
 import io.consenso.ForeignText;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.commandlog.LogServer;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.GroupSetup;
@@ -45,6 +46,7 @@ final class ReplicaAssembly {
     final Snapshots snapshots;
     final ReplicaLoop<?> loop;
     final Features features;
+    final LogServer logServer;
 
     /** Empty if all commands enter the log. */
     final Optional<Admission> admission;
@@ -103,6 +105,7 @@ final class ReplicaAssembly {
                 action -> requests.batch(action::run));
         features = new Features(loop, store, newest);
         snapshots = features.snapshots;
+        logServer = new LogServer(loop, store);
     }
 
     /** Lets the replica receive frames and run. */
@@ -230,6 +233,7 @@ final class ReplicaAssembly {
     void endLanes(CloseWait wait) {
         features.closeState();
         requests.proposals().answerRest();
+        logServer.close();
         snapshots.close();
 
         calls.ifPresent(MemberCalls::close);

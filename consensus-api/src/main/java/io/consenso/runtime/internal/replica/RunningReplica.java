@@ -25,6 +25,7 @@ import io.consenso.Version;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.Progress;
 import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.runtime.internal.commandlog.LogServer;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
@@ -231,6 +232,15 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public CheckReply checked(long index) {
         return features.checks.outcome(index);
+    }
+
+    @Override
+    public CompletableFuture<Bytes> inspect(String topic, Bytes question) {
+        return switch (topic) {
+            case LogServer.ENTRIES -> parts.logServer.entriesAfter(question.toLong());
+            case LogServer.SESSIONS -> parts.logServer.sessions();
+            default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
+        };
     }
 
     public void batch(Runnable action) {
