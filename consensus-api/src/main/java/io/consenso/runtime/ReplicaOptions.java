@@ -3,7 +3,9 @@
 package io.consenso.runtime;
 
 import io.consenso.PeerId;
+import io.consenso.Version;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.spi.ArchiveStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -231,6 +233,28 @@ public final class ReplicaOptions {
         return set.groupsAtFullSpeed;
     }
 
+    /** Returns the location of the archive. Returns empty if there is none, or if it was given as a store. */
+    public Optional<String> archive() {
+        return set.archive;
+    }
+
+    /** Returns the archive if it was given as a store. */
+    public Optional<ArchiveStore> archiveStore() {
+        return set.archiveStore;
+    }
+
+    public Duration archiveRetention() {
+        return set.archiveRetention;
+    }
+
+    public Duration archiveInterval() {
+        return set.archiveInterval;
+    }
+
+    public long archiveBacklogBytesMax() {
+        return set.archiveBacklogBytesMax;
+    }
+
     /** @deprecated Use {@link Builder#commandBytesMax}. */
     @Deprecated
     public ReplicaOptions withCommandBytesMax(int bytes) {
@@ -319,6 +343,11 @@ public final class ReplicaOptions {
         private int parallelQueriesMax = 8;
         private Optional<Boolean> haltOnDivergence = Optional.empty();
         private Optional<Boolean> replyAfterSeal = Optional.empty();
+        private Optional<String> archive = Optional.empty();
+        private Optional<ArchiveStore> archiveStore = Optional.empty();
+        private Duration archiveRetention = Duration.ofDays(7);
+        private Duration archiveInterval = Duration.ofSeconds(1);
+        private long archiveBacklogBytesMax = 1L << 30;
 
         private Builder() {}
 
@@ -633,6 +662,51 @@ public final class ReplicaOptions {
             return this;
         }
 
+        /**
+         * Sets where the group continuously copies its log and, from time to time, a snapshot. The location is a directory
+         * that all members share, or {@code s3://bucket/prefix} with the module {@code consensus-s3}. Several groups can use
+         * one location. Set the same on all members. It needs library version 3. Default: no archive.
+         *
+         * <p>An invalid location fails the start of the replica. An archive that is slow or unreachable stops no command.
+         */
+        public Builder archive(String location) {
+            archive = Optional.of(location);
+            archiveStore = Optional.empty();
+            return this;
+        }
+
+        /** Sets an {@linkplain #archive(String) archive} in a store of your own. Close the store after its replicas. */
+        public Builder archive(ArchiveStore store) {
+            archive = Optional.empty();
+            archiveStore = Optional.of(store);
+            return this;
+        }
+
+        /** Sets how far back the archive can restore every moment. It always keeps the latest one. Default: 7 days. */
+        public Builder archiveRetention(Duration age) {
+            archiveRetention = bounded(age);
+            return this;
+        }
+
+        /**
+         * Sets how long the leader collects entries before it copies them to the archive. A shorter time loses fewer
+         * commands if all disks are lost, but writes more objects. Default: 1 s.
+         */
+        public Builder archiveInterval(Duration interval) {
+            archiveInterval = bounded(interval);
+            return this;
+        }
+
+        /**
+         * Sets about how many bytes of log a replica keeps because the archive lacks them. All groups of a node together use
+         * at most a quarter of the free space for that. Beyond either limit, the log is compacted anyway, and the archive
+         * has a gap until its next snapshot. Default: 1 GiB.
+         */
+        public Builder archiveBacklogBytesMax(long bytes) {
+            archiveBacklogBytesMax = bytes;
+            return this;
+        }
+
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public ReplicaOptions build() {
             requirePositive("commandBytesMax", commandBytesMax);
@@ -672,7 +746,21 @@ public final class ReplicaOptions {
             feedRetentionBytes.ifPresent(bytes -> requirePositive("feedRetentionBytes", bytes));
             requirePositive("consumerBacklogBytesMax", consumerBacklogBytesMax);
             requirePositive("parallelQueriesMax", parallelQueriesMax);
+            requireValidArchive();
             return new ReplicaOptions(copy());
+        }
+
+        private void requireValidArchive() {
+            requirePositive("archiveRetention", archiveRetention.toMillis());
+            requirePositive("archiveInterval", archiveInterval.toMillis());
+            requirePositive("archiveBacklogBytesMax", archiveBacklogBytesMax);
+            if (archive.filter(String::isBlank).isPresent()) {
+                throw new IllegalArgumentException("the location of the archive is empty");
+            }
+            if ((archive.isPresent() || archiveStore.isPresent())
+                    && !Format.IDENTITY.isPartOf(new Version(libraryVersion, version))) {
+                throw new IllegalArgumentException("an archive needs libraryVersion 3 or higher, is " + libraryVersion);
+            }
         }
 
         private static Duration bounded(Duration duration) {

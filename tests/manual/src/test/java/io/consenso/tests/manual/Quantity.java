@@ -17,7 +17,8 @@ final class Quantity {
             "ms", Duration.ofMillis(1),
             "s", Duration.ofSeconds(1),
             "min", Duration.ofMinutes(1),
-            "h", Duration.ofHours(1));
+            "h", Duration.ofHours(1),
+            "days", Duration.ofDays(1));
 
     private Quantity() {}
 
