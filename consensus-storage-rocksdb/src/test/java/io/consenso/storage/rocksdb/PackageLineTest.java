@@ -42,7 +42,8 @@ class PackageLineTest extends PackageLineContract {
             "state.rows",
             "state.manifest",
             "state.database",
-            "state.batch");
+            "state.batch",
+            "state.inspect");
 
     /** Public types that cannot move, and that count as a part of the first package. */
     private static final Class<?>[] BASE = {

@@ -5,7 +5,9 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.database.OwnRows;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.rows.FieldEncoding;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -26,8 +28,6 @@ import org.slf4j.Logger;
  */
 final class IndexMarks {
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
-    private static final String PREFIX = "i";
-    private static final String REVOKED = "revoked ";
     private static final int SAMPLE_ROWS = 8;
 
     private final IndexedBatch batch;
@@ -45,8 +45,8 @@ final class IndexMarks {
     }
 
     private void revoke(String family, String mark) {
-        if (!mark.startsWith(REVOKED)) {
-            set(family, REVOKED + mark);
+        if (!mark.startsWith(OwnRows.REVOKED)) {
+            set(family, OwnRows.REVOKED + mark);
         }
     }
 
@@ -71,7 +71,7 @@ final class IndexMarks {
             }
             if (isEmpty(index.table().name())) {
                 fill(index);
-            } else if ((REVOKED + index.definition()).equals(mark)) {
+            } else if ((OwnRows.REVOKED + index.definition()).equals(mark)) {
                 LOG.warn("The index {} is filled again, because a build without it has run", index);
                 fill(index);
             } else {
@@ -143,7 +143,7 @@ final class IndexMarks {
     /** These entries reveal a renamed constant in data that has no manifest yet. */
     private Stream<Map.Entry<byte[], byte[]>> firstOfEachConstant(String family) {
         return Stream.iterate(batch.scan(family, KeyRange.ALL).findFirst(), Optional::isPresent, entry -> {
-                    byte[] constant = Arrays.copyOf(entry.orElseThrow().getKey(), KeyField.ENUM_BYTES);
+                    byte[] constant = Arrays.copyOf(entry.orElseThrow().getKey(), FieldEncoding.ENUM_BYTES);
                     return batch.scan(family, KeyRange.ALL.above(KeyRange.prefix(constant)))
                             .findFirst();
                 })
@@ -158,7 +158,9 @@ final class IndexMarks {
         Map<String, String> marks = new TreeMap<>();
         batch.scan(StateDatabase.OWN_FAMILY, KeyRange.prefix(key(familyPrefix)))
                 .forEach(mark -> marks.put(
-                        Bytes.wrap(mark.getKey()).slice(PREFIX.length()).toUtf8(),
+                        Bytes.wrap(mark.getKey())
+                                .slice(OwnRows.INDEX_MARK.length())
+                                .toUtf8(),
                         Bytes.wrap(mark.getValue()).toUtf8()));
         return marks;
     }
@@ -173,6 +175,6 @@ final class IndexMarks {
     }
 
     private static byte[] key(String family) {
-        return Bytes.ofUtf8(PREFIX + family).toArray();
+        return Bytes.ofUtf8(OwnRows.INDEX_MARK + family).toArray();
     }
 }

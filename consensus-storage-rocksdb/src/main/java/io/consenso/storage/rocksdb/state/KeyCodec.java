@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
+import io.consenso.storage.rocksdb.internal.state.rows.FieldEncoding;
 import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AccessibleObject;
@@ -22,10 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a record or a single value as its {@linkplain KeyField fields} in a row. No key is a prefix of another. */
+/** Encodes a record or a single value as its {@linkplain FieldEncoding fields} in a row. No key is a prefix of another. */
 final class KeyCodec<K> implements Codec<K> {
     private final Class<K> type;
-    private final List<KeyField> fields = new ArrayList<>();
+    private final List<FieldEncoding> fields = new ArrayList<>();
 
     // Only of a record.
     private final List<Method> accessors = new ArrayList<>();
@@ -70,12 +71,12 @@ final class KeyCodec<K> implements Codec<K> {
         return member;
     }
 
-    private static KeyField fieldOf(Class<?> type, List<Class<?>> outer) {
+    private static FieldEncoding fieldOf(Class<?> type, List<Class<?>> outer) {
         if (type.isRecord() && !outer.contains(type)) {
             KeyCodec<?> inner = new KeyCodec<>(type, outer);
-            return new KeyField(type, "(" + inner.shape() + ")", inner::write, inner::read);
+            return new FieldEncoding(type, "(" + inner.shape() + ")", inner::write, inner::read);
         }
-        KeyField field = KeyField.find(type);
+        FieldEncoding field = KeyField.find(type);
         if (field == null) {
             throw new IllegalArgumentException(type.getName() + " cannot be part of a key; use boolean, byte, short,"
                     + " int, long, double, String, Bytes, UUID, Instant, LocalDate, an enum, or a record of these");
@@ -85,7 +86,7 @@ final class KeyCodec<K> implements Codec<K> {
 
     /** Names the encodings of the fields. It does not depend on the names in the application. */
     String shape() {
-        return fields.stream().map(KeyField::shape).collect(Collectors.joining(","));
+        return fields.stream().map(FieldEncoding::shape).collect(Collectors.joining(","));
     }
 
     /**
@@ -156,7 +157,7 @@ final class KeyCodec<K> implements Codec<K> {
             throw new IllegalArgumentException(
                     "a key of the type " + type.getSimpleName() + " has no field number " + (position + 1));
         }
-        KeyField field = fields.get(position);
+        FieldEncoding field = fields.get(position);
         if (field.type() == Long.class && value instanceof Integer number) {
             field.writer().accept(number.longValue(), out);
         } else if (value != null && field.type().isInstance(value)) {

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.database.OwnRows;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.manifest.Encodings;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
@@ -19,11 +20,6 @@ import org.jspecify.annotations.Nullable;
  * not find the rows. A table without a mark has keys of a codec. Marks are not part of the digest or of a stream.
  */
 final class KeyMarks {
-    private static final String PREFIX = "k";
-
-    /** The mark of rows from a stream. Only their first and their last key can be checked. */
-    private static final String UNKNOWN = "?";
-
     private final StateDatabase database;
     private final IndexedBatch batch;
 
@@ -85,7 +81,7 @@ final class KeyMarks {
         String stored = mark == null ? "" : Bytes.wrap(mark).toUtf8();
         if (stored.equals(table.keyLayout())) {
             return;
-        } else if (stored.equals(UNKNOWN)) {
+        } else if (stored.equals(OwnRows.UNKNOWN_LAYOUT)) {
             requireEnds(table, version);
         } else if (!Encodings.canRead(table.keyLayout(), stored)
                 && ends(table).findAny().isPresent()) {
@@ -100,7 +96,7 @@ final class KeyMarks {
      * build that declares the table checks it.
      */
     void forget(String table) {
-        set(table, UNKNOWN);
+        set(table, OwnRows.UNKNOWN_LAYOUT);
     }
 
     private void requireEnds(Table<?, ?> table, int version) {
@@ -149,6 +145,6 @@ final class KeyMarks {
     }
 
     private static byte[] key(String table) {
-        return Bytes.ofUtf8(PREFIX + table).toArray();
+        return Bytes.ofUtf8(OwnRows.KEY_MARK + table).toArray();
     }
 }

@@ -298,6 +298,14 @@ final class Manifest {
         stored.clear();
     }
 
+    /** Describes the tables and indexes of a version. Reads no rows. */
+    StateManifest at(int version) {
+        return stored.build().toBuilder()
+                .mergeFrom(describe(KeyMarks.tablesOf(version, declared, plan.steps()), version))
+                .clearMigrations()
+                .build();
+    }
+
     /** Adds the manifest to a capture. The batch must be written. */
     void write(Path capture, int version) {
         StateManifest.Builder manifest = stored.build().toBuilder();

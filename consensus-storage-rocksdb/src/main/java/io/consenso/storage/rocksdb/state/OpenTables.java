@@ -34,6 +34,7 @@ final class OpenTables {
     private final IndexPlan plan;
     private final Map<Integer, MigrationCheck> checks = new HashMap<>();
     private Indexes indexes;
+    private StateManifest description;
     private @Nullable RunningMigration migration;
 
     /** The version that the database has reached. */
@@ -66,6 +67,7 @@ final class OpenTables {
         byte[] stored = database.get(null, StateDatabase.OWN_FAMILY, VERSION);
         version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
         manifest.require(version);
+        description = manifest.at(version);
         indexes = new Indexes(plan, version, database, batch);
         indexes.requireUsable(batch);
         if (migration == null) {
@@ -132,7 +134,7 @@ final class OpenTables {
     SnapshotView view(long index, BiFunction<Bytes, TableView, Bytes> answers) {
         indexes.stale().removeReported();
         batch.write();
-        return new SnapshotView(database, indexes, index, version, answers);
+        return new SnapshotView(database, indexes, index, version, description, answers);
     }
 
     void capture(Path target) {
@@ -204,6 +206,7 @@ final class OpenTables {
 
     private void storeVersion(int reached) {
         version = reached;
+        description = manifest.at(reached);
         batch.put(StateDatabase.OWN_FAMILY, VERSION, Bytes.ofLong(reached).toArray());
         batch.save();
     }

@@ -16,6 +16,7 @@ import io.consenso.ViewableState;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.metrics.MetricSource;
+import io.consenso.storage.rocksdb.internal.state.batch.ReservedFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.DatabaseMetrics;
 import io.consenso.storage.rocksdb.internal.state.database.LiveFiles;
 import io.consenso.storage.rocksdb.internal.state.database.NativeChecksums;

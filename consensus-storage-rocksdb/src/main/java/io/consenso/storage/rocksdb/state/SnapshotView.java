@@ -3,10 +3,14 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
+import io.consenso.internal.disk.InspectableView;
 import io.consenso.internal.query.RunningQuery;
+import io.consenso.storage.rocksdb.internal.state.batch.FrozenRows;
 import io.consenso.storage.rocksdb.internal.state.batch.Scan;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
+import io.consenso.storage.rocksdb.internal.state.inspect.TableInspector;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.proto.StateManifest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
 /** A snapshot of RocksDB. Each read holds a lock, so that {@link #release} never frees what a native call uses. */
-final class SnapshotView implements TableView, Indexes.Rows {
+final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, InspectableView {
     private static final NavigableMap<byte[], byte[]> NO_WRITES = Collections.emptyNavigableMap();
 
     private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
@@ -31,6 +35,7 @@ final class SnapshotView implements TableView, Indexes.Rows {
     private final Indexes indexes;
     private final long index;
     private final int version;
+    private final StateManifest manifest;
     private final BiFunction<Bytes, TableView, Bytes> answers;
     private final ReadOptions snapshot;
     private final long putsBefore;
@@ -42,11 +47,13 @@ final class SnapshotView implements TableView, Indexes.Rows {
             Indexes indexes,
             long index,
             int version,
+            StateManifest manifest,
             BiFunction<Bytes, TableView, Bytes> answers) {
         this.database = database;
         this.indexes = indexes;
         this.index = index;
         this.version = version;
+        this.manifest = manifest;
         this.answers = answers;
         putsBefore = indexes.stale().puts();
         mayHaveStaleEntries = indexes.stale().mayExist();
@@ -141,8 +148,13 @@ final class SnapshotView implements TableView, Indexes.Rows {
         return true;
     }
 
-    /** See {@link StateDatabase#familyNames}. */
-    List<String> familyNames() {
+    @Override
+    public Bytes inspect(Bytes request, int bytesMax) {
+        return new TableInspector(this, manifest, version).inspect(request, bytesMax);
+    }
+
+    @Override
+    public List<String> familyNames() {
         lifecycle.readLock().lock();
         try {
             requireUnreleased();

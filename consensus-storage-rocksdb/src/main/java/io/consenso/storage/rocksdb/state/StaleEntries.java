@@ -2,15 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
-import io.consenso.Bytes;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
+import io.consenso.storage.rocksdb.internal.state.database.OwnRows;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread uses it, but any thread may {@link #report}.
  */
 final class StaleEntries {
-    private static final String PREFIX = "s";
 
     // How many entries the sweep may check for each put into an index, and for each entry of the log.
     private static final int CHECKS_PER_PUT = 2;
@@ -98,7 +96,7 @@ final class StaleEntries {
 
     /** Returns keys of the table outside of which no entry is stale. */
     static KeyRange deletedKeys(Indexes.Lookup stored, TableIndex<?, ?, ?> index) {
-        Sweep sweep = Sweep.decode(stored.get(StateDatabase.OWN_FAMILY, key(index.family())));
+        Sweep sweep = Sweep.decode(stored.get(StateDatabase.OWN_FAMILY, OwnRows.sweepKey(index.family())));
         return sweep == null ? KeyRange.NONE : sweep.deleted();
     }
 
@@ -115,8 +113,10 @@ final class StaleEntries {
     static byte @Nullable [] valueOf(
             Indexes.Lookup stored, boolean mayHaveNotes, TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
         byte[] value = stored.get(index.table().name(), key);
-        byte[] note = value != null && mayHaveNotes ? stored.get(StateDatabase.OWN_FAMILY, noteKey(index, key)) : null;
-        return note == null || Arrays.equals(note, noteOf(entry)) ? value : null;
+        byte[] note = value != null && mayHaveNotes
+                ? stored.get(StateDatabase.OWN_FAMILY, OwnRows.noteKey(index.family(), key))
+                : null;
+        return OwnRows.isCurrent(entry, note) ? value : null;
     }
 
     boolean isStale(TableIndex<?, ?, ?> index, byte[] entry, byte[] key) {
@@ -131,17 +131,15 @@ final class StaleEntries {
     /** Returns the write that notes the entry of a row, or that removes the note if the row does not exist. */
     static Indexes.Change note(TableIndex<?, ?, ?> index, byte[] key, boolean exists, byte @Nullable [] entry) {
         return new Indexes.Change(
-                StateDatabase.OWN_FAMILY, new Row(noteKey(index, key), exists ? noteOf(entry) : null));
-    }
-
-    private static byte[] noteOf(byte @Nullable [] entry) {
-        return entry == null ? new byte[0] : new Fields().bytes(entry).toArray();
+                StateDatabase.OWN_FAMILY,
+                new Row(OwnRows.noteKey(index.family(), key), exists ? OwnRows.noteOf(entry) : null));
     }
 
     /** Removes the sweep and the notes of an index that has no stale entries. */
     static void forget(IndexedBatch batch, String family) {
         batch.deleteUncounted(
-                StateDatabase.OWN_FAMILY, KeyRange.prefix(notePrefix(family)).span(KeyRange.only(key(family))));
+                StateDatabase.OWN_FAMILY,
+                KeyRange.prefix(OwnRows.notePrefix(family)).span(KeyRange.only(OwnRows.sweepKey(family))));
     }
 
     /** Starts or extends a sweep when a command deletes rows without their entries. A rejection undoes this. */
@@ -155,7 +153,7 @@ final class StaleEntries {
                                 running.deleted().span(keys),
                                 running.unchecked(),
                                 !running.unchecked().covers(KeyRange.ALL)));
-        batch.deleteUncounted(StateDatabase.OWN_FAMILY, keys.behind(notePrefix(index.family())));
+        batch.deleteUncounted(StateDatabase.OWN_FAMILY, keys.behind(OwnRows.notePrefix(index.family())));
         if (!swept.contains(index)) {
             swept.add(index);
         }
@@ -262,22 +260,10 @@ final class StaleEntries {
     }
 
     private @Nullable Sweep load(TableIndex<?, ?, ?> index) {
-        return Sweep.decode(batch.get(StateDatabase.OWN_FAMILY, key(index.family())));
+        return Sweep.decode(batch.get(StateDatabase.OWN_FAMILY, OwnRows.sweepKey(index.family())));
     }
 
     private void store(TableIndex<?, ?, ?> index, Sweep sweep) {
-        batch.putUncounted(StateDatabase.OWN_FAMILY, key(index.family()), sweep.encode());
-    }
-
-    private static byte[] key(String family) {
-        return Bytes.ofUtf8(PREFIX + family).toArray();
-    }
-
-    private static byte[] notePrefix(String family) {
-        return KeyRange.successor(key(family));
-    }
-
-    private static byte[] noteKey(TableIndex<?, ?, ?> index, byte[] key) {
-        return new Fields().raw(notePrefix(index.family())).raw(key).toArray();
+        batch.putUncounted(StateDatabase.OWN_FAMILY, OwnRows.sweepKey(index.family()), sweep.encode());
     }
 }

@@ -1,9 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.state;
+package io.consenso.storage.rocksdb.internal.state.batch;
 
 import io.consenso.internal.disk.ReservedRows;
-import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
@@ -18,14 +17,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the rows of the library in column families whose names no table, index or shadow can have. */
-final class ReservedFamilies implements ReservedRows {
+public final class ReservedFamilies implements ReservedRows {
     private final Supplier<Optional<StateDatabase>> database;
     private final Supplier<IndexedBatch> batch;
-    private final Supplier<SnapshotView> views;
+    private final Supplier<FrozenRows> views;
 
-    /** @param database returns the open database, on any thread */
-    ReservedFamilies(
-            Supplier<Optional<StateDatabase>> database, Supplier<IndexedBatch> batch, Supplier<SnapshotView> views) {
+    /** Takes suppliers of what is open now. That of the database is called on any thread. */
+    public ReservedFamilies(
+            Supplier<Optional<StateDatabase>> database, Supplier<IndexedBatch> batch, Supplier<FrozenRows> views) {
         this.database = database;
         this.batch = batch;
         this.views = views;
@@ -82,7 +81,7 @@ final class ReservedFamilies implements ReservedRows {
 
     @Override
     public View view() {
-        SnapshotView view = views.get();
+        FrozenRows view = views.get();
         return new View() {
             @Override
             public Stream<Map.Entry<byte[], byte[]>> all(Family family) {
