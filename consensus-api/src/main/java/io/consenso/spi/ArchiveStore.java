@@ -16,6 +16,16 @@ import java.util.Optional;
  * returned, all of them see its effect. A call that has thrown may still take effect.
  */
 public interface ArchiveStore extends Closeable {
+    /**
+     * Returns the store at a location: the path of a directory, a {@code file:} URL, or a URL of a {@link Provider}, such as
+     * {@code s3://bucket/prefix}. Does not use the store yet. The first write creates a directory, but not its parent.
+     *
+     * @throws IllegalArgumentException if the location is invalid, or its provider is missing
+     */
+    static ArchiveStore open(String location) {
+        return ArchiveLocations.open(location);
+    }
+
     /** Creates or replaces an object, atomically and durably. */
     void put(String key, Bytes content) throws IOException;
 
