@@ -70,6 +70,9 @@ module io.consenso.api {
             io.consenso.testkit;
     exports io.consenso.runtime.internal.core to
             io.consenso.testkit;
+    exports io.consenso.runtime.internal.history to
+            consensus.cli,
+            io.consenso.testkit;
     exports io.consenso.runtime.internal.timer to
             io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to
@@ -79,6 +82,7 @@ module io.consenso.api {
     exports io.consenso.spi;
 
     uses io.consenso.autopilot.WantedMembersProvider;
+    uses io.consenso.spi.ArchiveStore.Provider;
 
     // Generated protobuf messages use reflection, for example in toString.
     opens io.consenso.autopilot.proto to
