@@ -90,6 +90,15 @@ backup:
   size: 20Gi
   className: ""
 
+# Continuously copies the log and the snapshots to S3, so that you can restore any moment.
+archive:
+  # Such as "s3://bucket/prefix?region=eu-west-1". Empty for no archive.
+  location: ""
+  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty if the service account RELEASE has an IAM role.
+  secret: ""
+  # How far back a restore can go, such as 30d. Empty for the default of the program, which is 7d.
+  retention: ""
+
 # Runs a job on the volume of one member. Needs replicas=0. A forgotten action does no harm: the chart refuses it unless
 # the group is stopped, recover refuses another last entry, and restore refuses a volume with data.
 offline:
@@ -102,6 +111,10 @@ offline:
   lastEntry: 0
   # For restore: the name of the backup, or "latest".
   backup: ""
+  # For a restore from the archive, in place of backup: a time such as "2026-11-23T14:05:00Z", a log index, or "latest".
+  until: ""
+  # With until: the id of a history in the archive. Empty for the default of consenso restore.
+  history: ""
   # For a restore of partitions that do not fit on one volume: those for this one, such as "0-31". Empty for all.
   only: ""
 

@@ -23,6 +23,10 @@ case $ACTION in
     esac
     ;;
   restore)
+    if [ -n "${ARCHIVE:-}" ]; then
+      [ "$UNTIL" != latest ] || UNTIL=
+      exec consenso restore "$ARCHIVE" ${UNTIL:+"--until=$UNTIL"} ${HISTORY:+"--history=$HISTORY"} --data=/data/node --id="$POD"
+    fi
     set -- /backups/[0-9]*Z.backup
     echo "backups: $*"
     file=/backups/$BACKUP

@@ -106,6 +106,12 @@ securityContext:
 {{- end }}
 {{- end }}
 
+{{/* The credentials for the archive. Takes the name of their secret. */}}
+{{- define "consenso.credentials" -}}
+- {name: AWS_ACCESS_KEY_ID, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: AWS_ACCESS_KEY_ID}}}
+- {name: AWS_SECRET_ACCESS_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: AWS_SECRET_ACCESS_KEY}}}
+{{- end }}
+
 {{/* The JVM, RocksDB and Netty write to /tmp. The secret has no subPath, because it would not be updated then. */}}
 {{- define "consenso.mounts" -}}
 - {name: tmp, mountPath: /tmp}

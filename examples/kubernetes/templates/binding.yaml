@@ -8,7 +8,7 @@
 {{- if eq .Values.offline.action "restore" }}
   {{- $data := printf "data-%s-%d" .Release.Name (int .Values.offline.ordinal) }}
   {{- $own = append $own $data }}
-  {{- $mounted = append $mounted $data }}
+  {{- $mounted = empty .Values.offline.until | ternary (append $mounted $data) $own }}
 {{- end }}
 {{- $isUnbound := false }}
 {{- range $own }}

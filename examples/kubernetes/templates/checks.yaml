@@ -21,8 +21,20 @@
 {{- if and (eq $offline.action "recover") (not $offline.lastEntry) }}
   {{- fail "offline.action=recover needs offline.lastEntry; offline.action=inspect prints it" }}
 {{- end }}
-{{- if and (eq $offline.action "restore") (not $offline.backup) }}
-  {{- fail "offline.action=restore needs offline.backup: the name of a backup, or latest" }}
+{{- if and (eq $offline.action "restore") (not $offline.backup) (not $offline.until) }}
+  {{- fail "offline.action=restore needs offline.backup: the name of a backup, or latest. For the archive, set offline.until" }}
+{{- end }}
+{{- with (.Values.archive).location }}
+  {{- if not (regexMatch "^s3://[^@?&\\s]+([?&](endpoint|region|path-style|timeout)=[^@?&\\s]+)*$" .) }}
+    {{- fail "archive.location must be s3://BUCKET/PREFIX, with the parameters endpoint, region, path-style or timeout. Credentials belong in archive.secret" }}
+  {{- end }}
+{{- end }}
+{{- if and (eq $offline.action "restore") $offline.until }}
+  {{- if $offline.backup }}
+    {{- fail "offline.backup restores a backup, and offline.until the archive. Set one of them to an empty text" }}
+  {{- else if not (.Values.archive).location }}
+    {{- fail "offline.until needs archive.location" }}
+  {{- end }}
 {{- end }}
 {{- if ne $offline.action "none" }}
   {{- if .Values.replicas }}

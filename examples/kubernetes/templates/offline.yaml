@@ -1,6 +1,7 @@
 {{- $offline := .Values.offline }}
 {{- $pod := printf "%s-%d" .Release.Name (int $offline.ordinal) }}
 {{- $isRestore := eq $offline.action "restore" }}
+{{- $readsArchive := and $isRestore $offline.until }}
 {{- if $isRestore }}
 # The StatefulSet creates claims only for its pods. It takes this one over.
 apiVersion: v1
@@ -43,6 +44,10 @@ spec:
       {{- include "consenso.pod" . | nindent 6 }}
       restartPolicy: Never
       automountServiceAccountToken: false
+      {{- if $readsArchive }}
+      # The account may have an IAM role.
+      serviceAccountName: {{ .Release.Name }}
+      {{- end }}
       containers:
         - name: offline
           {{- include "consenso.container" . | nindent 10 }}
@@ -62,17 +67,30 @@ spec:
             - {name: DOMAIN, value: {{ include "consenso.domain" . }}}
             - {name: LAST_ENTRY, value: "{{ int64 $offline.lastEntry }}"}
             - {name: BACKUP, value: {{ quote $offline.backup }}}
+            {{- if $readsArchive }}
+            - {name: ARCHIVE, value: {{ quote (.Values.archive).location }}}
+            - {name: UNTIL, value: {{ kindIs "string" $offline.until | ternary $offline.until (int64 $offline.until) | quote }}}
+            - {name: HISTORY, value: {{ $offline.history | default "" | quote }}}
+            {{- with (.Values.archive).secret }}
+            {{- include "consenso.credentials" . | nindent 12 }}
+            {{- end }}
+            {{- range .Values.env }}
+            {{- if hasPrefix "AWS_" .name }}
+            - {{ toJson . }}
+            {{- end }}
+            {{- end }}
+            {{- end }}
             {{- include "consenso.env" . | nindent 12 }}
           resources: {{ toJson .Values.jobResources }}
           volumeMounts:
             - {name: data, mountPath: /data}
-            {{- if $isRestore }}
+            {{- if and $isRestore (not $readsArchive) }}
             - {name: backups, mountPath: /backups, readOnly: true}
             {{- end }}
             {{- include "consenso.mounts" . | nindent 12 }}
       volumes:
         - {name: data, persistentVolumeClaim: {claimName: data-{{ $pod }}}}
-        {{- if $isRestore }}
+        {{- if and $isRestore (not $readsArchive) }}
         - {name: backups, persistentVolumeClaim: {claimName: {{ include "consenso.backupClaim" . | quote }}}}
         {{- end }}
         {{- include "consenso.volumes" . | nindent 8 }}

@@ -97,6 +97,12 @@ spec:
             {{- with $partitions.announce }}
             - {{ printf "--announce=%s" . | quote }}
             {{- end }}
+            {{- with (.Values.archive).location }}
+            - {{ printf "--archive=%s" . | quote }}
+            {{- with $.Values.archive.retention }}
+            - --archive-retention={{ include "consenso.seconds" (list "archive.retention" .) }}s
+            {{- end }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -111,6 +117,9 @@ spec:
             - {name: JDK_JAVA_OPTIONS, value: {{ .Values.javaOptions | default "" | quote }}}
             - {name: CONSENSO_AT, value: "127.0.0.1:7000"}
             {{- include "consenso.env" . | nindent 12 }}
+            {{- with (.Values.archive).secret }}
+            {{- include "consenso.credentials" . | nindent 12 }}
+            {{- end }}
             {{- range .Values.env }}
             - {{ toJson . }}
             {{- end }}
