@@ -21,6 +21,7 @@ public final class MissingUnit {
             "snapshot-interval", 1_000L,
             "drain-timeout", 10_000L,
             "move-from-silent-node-after", 10_000L,
+            "retention", 60_000L,
             "feed-retention", 60_000L);
 
     private MissingUnit() {}

@@ -70,6 +70,7 @@ record ConsensoProperties(
         @DefaultValue Client client,
         @DefaultValue Node node,
         @DefaultValue Replica replica,
+        @DefaultValue Archive archive,
         @DefaultValue Coordination coordination,
         @DefaultValue Leader leader,
         @DefaultValue Shedlock shedlock,
@@ -183,6 +184,20 @@ record ConsensoProperties(
             @Nullable Duration feedRetention,
             @Nullable DataSize feedRetentionBytes,
             @DefaultValue("4GB") DataSize consumerBacklogBytesMax) {}
+
+    /**
+     * The continuous copy of all groups and partitions. Replicas in memory write none.
+     *
+     * @param location A directory that all members share, or s3://bucket/prefix with the module consensus-s3. By default, there is no archive.
+     * @param retention How far back a restore can go.
+     * @param interval How often a leader copies its new log entries.
+     * @param backlogBytesMax How much log a replica keeps for an archive that is behind. Beyond that, the archive gets a gap.
+     */
+    record Archive(
+            @Nullable String location,
+            @DefaultValue("7d") Duration retention,
+            @DefaultValue("1s") Duration interval,
+            @DefaultValue("1GB") DataSize backlogBytesMax) {}
 
     /**
      * Locks, leader latches, counters and maps.

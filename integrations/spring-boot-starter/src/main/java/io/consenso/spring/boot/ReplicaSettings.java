@@ -10,6 +10,9 @@ import io.consenso.raft.RaftOptions;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.ArchiveStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
@@ -67,7 +70,31 @@ record ReplicaSettings(
         Optional.ofNullable(replica.libraryVersion()).ifPresent(options::libraryVersion);
         Optional.ofNullable(replica.feedRetention()).ifPresent(options::feedRetention);
         Optional.ofNullable(replica.feedRetentionBytes()).map(DataSize::toBytes).ifPresent(options::feedRetentionBytes);
+        addArchive(options, properties.archive());
         return StartFailure.checking("An option under consenso", options::build);
+    }
+
+    private void addArchive(ReplicaOptions.Builder options, ConsensoProperties.Archive archive) {
+        options.archiveRetention(archive.retention())
+                .archiveInterval(archive.interval())
+                .archiveBacklogBytesMax(archive.backlogBytesMax().toBytes());
+        // A test or a developer's machine must not add its history to the archive of production.
+        if (archive.location() != null && beans.mode() == Mode.MEMBER) {
+            String key = "consenso.archive.location";
+            PropertyText.text(key, archive.location())
+                    .map(location -> StartFailure.checking(key, () -> checked(location)))
+                    .ifPresent(options::archive);
+        }
+    }
+
+    /** Partitions start their replicas in the background, where a mistake would not fail the application. */
+    private static String checked(String location) {
+        try {
+            ArchiveStore.open(location).close();
+            return location;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Applies the customizers to a replica that has all other settings. */

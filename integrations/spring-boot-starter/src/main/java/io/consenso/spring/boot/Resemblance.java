@@ -108,6 +108,8 @@ record Resemblance(Kind kind, List<String> keys) {
                         Setting.letters(key.substring(key.lastIndexOf('.'))).equals(core))
                 // Images and build scripts have CONSENSO_VERSION and CONSENSO_GROUP_NAME.
                 .filter(key -> !key.endsWith(".version") && !key.endsWith(".group"))
+                // Nor does CONSENSO_LOCATION say anything about an archive.
+                .filter(key -> !key.startsWith("consenso.archive."))
                 .toList();
         if (!named.isEmpty()) {
             return new Resemblance(
