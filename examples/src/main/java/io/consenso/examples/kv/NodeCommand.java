@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Words;
 import io.consenso.cli.Arguments;
+import io.consenso.examples.ArchiveFlags;
 import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.ExampleCommand;
 import io.consenso.examples.HostPort;
@@ -49,6 +50,9 @@ final class NodeCommand implements Callable<Integer> {
 
     @Mixin
     private final AutopilotFlags autopilot = new AutopilotFlags();
+
+    @Mixin
+    private final ArchiveFlags archive = new ArchiveFlags();
 
     @Mixin
     private final PartitionFlags partitions = new PartitionFlags();
@@ -247,7 +251,7 @@ final class NodeCommand implements Callable<Integer> {
 
     private ReplicaOptions replicaOptions() {
         ReplicaOptions defaults = ReplicaOptions.defaults();
-        ReplicaOptions.Builder options = defaults.toBuilder();
+        ReplicaOptions.Builder options = archive.options().toBuilder();
         if (trailingEntries != null) {
             options.trailingEntries(trailingEntries);
         }

@@ -3,6 +3,7 @@
 package io.consenso.examples.kv;
 
 import io.consenso.cli.Arguments;
+import io.consenso.examples.ArchiveFlags;
 import io.consenso.examples.ExampleCommand;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.internal.Launcher;
@@ -15,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -54,6 +56,9 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--copies", paramLabel = "N", description = "As for node.")
     private Integer copies;
 
+    @Mixin
+    private final ArchiveFlags archive = new ArchiveFlags();
+
     @Spec
     private CommandSpec command;
 
@@ -71,6 +76,7 @@ final class UpCommand implements Callable<Integer> {
         if (maxMemory != null) {
             options.add("--maxmemory=" + maxMemory + "B");
         }
+        options.addAll(archive.arguments());
         LocalNodes local = new LocalNodes(nodes, port, data, options);
         UpCluster cluster = partitions == null
                 ? new LocalGroup(local)

@@ -8,6 +8,7 @@ import io.consenso.Quantities;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.autopilot.Autopilot;
+import io.consenso.examples.ArchiveFlags;
 import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Monitoring;
@@ -50,6 +51,9 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
 
     @Mixin
     private final AutopilotFlags autopilot = new AutopilotFlags();
+
+    @Mixin
+    private final ArchiveFlags archive = new ArchiveFlags();
 
     @Option(names = "--data", required = true, description = "Directory of the log, the snapshots and the accounts.")
     private Path data;
@@ -138,7 +142,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
 
     private ReplicaOptions options() {
         ReplicaOptions defaults = ReplicaOptions.defaults();
-        ReplicaOptions.Builder options = defaults.toBuilder();
+        ReplicaOptions.Builder options = archive.options().toBuilder();
         if (trailingEntries != null) {
             options.trailingEntries(trailingEntries);
         }

@@ -63,6 +63,16 @@ class NodeCommandTest {
     }
 
     @Test
+    void theArchiveReachesTheReplica(@TempDir Path archive) {
+        assertThatThrownBy(() -> settings("--archive-retention=30d")).hasMessageContaining("needs --archive");
+        assertThatThrownBy(() -> settings("--archive=" + archive, "--archive-retention=30"))
+                .hasMessageContaining("unit");
+        KvNode.Settings settings = settings("--archive=" + archive, "--archive-retention=30d");
+        assertThat(settings.replica().archive()).contains(archive.toString());
+        assertThat(settings.replica().archiveRetention()).isEqualTo(Duration.ofDays(30));
+    }
+
+    @Test
     void theLimitsReachTheNode() {
         KvNode.Settings settings = settings("--maxmemory=1GiB", "--memory=64MiB", "--connections=200");
         assertThat(settings.maxMemory()).hasValue(1 << 30);
