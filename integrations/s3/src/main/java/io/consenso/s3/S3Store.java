@@ -72,10 +72,15 @@ final class S3Store implements ArchiveStore {
 
     @Override
     public List<String> list(String prefix, String after, int countMax) throws IOException {
+        // SeaweedFS ignores the prefix if the start lies outside it.
+        boolean startsInside = after.compareTo(prefix) >= 0 && !after.isEmpty();
+        if (startsInside && !after.startsWith(prefix)) {
+            return List.of();
+        }
         ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
                 .bucket(location.bucket())
                 .prefix(location.prefix() + prefix)
-                .startAfter(after.isEmpty() ? null : location.prefix() + after);
+                .startAfter(startsInside ? location.prefix() + after : null);
         List<String> keys = new ArrayList<>();
         int emptyPages = 0;
         while (keys.size() < countMax) {
@@ -86,8 +91,9 @@ final class S3Store implements ArchiveStore {
                 throw new IOException(message("list", prefix, "the answer is not a listing of S3; check the endpoint"));
             }
             for (S3Object object : page.contents()) {
-                // Consoles create such objects for their folders.
-                if (!object.key().endsWith("/")) {
+                // Consoles create objects for their folders.
+                if (object.key().startsWith(location.prefix() + prefix)
+                        && !object.key().endsWith("/")) {
                     keys.add(object.key().substring(location.prefix().length()));
                 }
             }
