@@ -73,6 +73,8 @@ module io.consenso.api {
     exports io.consenso.runtime.internal.history to
             consensus.cli,
             io.consenso.testkit;
+    exports io.consenso.runtime.internal.replay to
+            io.consenso.testkit;
     exports io.consenso.runtime.internal.timer to
             io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to

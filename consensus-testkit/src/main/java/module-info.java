@@ -18,6 +18,7 @@ module io.consenso.testkit {
     exports io.consenso.testkit.history;
     exports io.consenso.testkit.machine;
     exports io.consenso.testkit.picture;
+    exports io.consenso.testkit.replay;
     exports io.consenso.testkit.simulation;
     exports io.consenso.testkit.trace;
     exports io.consenso.testkit.trial;

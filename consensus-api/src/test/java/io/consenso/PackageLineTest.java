@@ -57,7 +57,7 @@ class PackageLineTest {
             "bootstrap space leadership quiescence health version membership"
                     + " clock divergence finality files history feed timer effects check migration snapshot repair commandlog remote");
 
-    private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica"))
+    private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica replay"))
             .flatMap(List::stream)
             .toList();
 

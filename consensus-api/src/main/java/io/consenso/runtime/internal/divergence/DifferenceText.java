@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the first call of an entry whose outcome on this replica is not the sealed one. */
 final class DifferenceText {
@@ -39,6 +40,19 @@ final class DifferenceText {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the whole command that {@link #find} describes, if there is one. */
+    static @Nullable Bytes command(EntryOutcome own, Bytes sealedCalls) throws MalformedFrameException {
+        SealReader reader = new SealReader(sealedCalls);
+        for (int i = 0; i < own.calls().size() && reader.hasMore(); i++) {
+            CallOutcome call = own.calls().get(i);
+            SealedCall sealed = SealedCall.read(reader);
+            if (!sealed.hasReplyOf(call) || !sealed.hasEffectsOf(call)) {
+                return call.reply() == null ? null : call.subject();
+            }
+        }
+        return null;
     }
 
     private static String reply(SealedCall sealed) {

@@ -50,6 +50,7 @@ public final class Outcomes implements StatePart {
     private final Seals seals;
     private final SealPreview preview;
     private CallDigest calls = new CallsInOrder(digest);
+    private @Nullable OutcomeObserver observer;
     private boolean hasSeals;
     private boolean hasBegun;
     private boolean isFirstEntry;
@@ -108,6 +109,13 @@ public final class Outcomes implements StatePart {
         return replay;
     }
 
+    /** Shows all later calls and seals to the observer. Call it at most once. */
+    public void observe(OutcomeObserver added) {
+        observer = added;
+        calls = added.around(calls);
+        seals.observe(added);
+    }
+
     /** Returns where the next call of the state machine reports. */
     public CallDigest calls() {
         return calls;
@@ -138,6 +146,9 @@ public final class Outcomes implements StatePart {
     @Override
     public void onReply(Command command, Reply reply) {
         calls.end(command.payload(), reply);
+        if (observer != null) {
+            observer.onReply(command, reply);
+        }
         // The command of a timer has no session, and is not in the log.
         if (reply.isRejection()
                 && command.session() != 0
@@ -229,7 +240,9 @@ public final class Outcomes implements StatePart {
 
     private void useVersion(Version group) {
         hasSeals = Format.SEALS.isPartOf(group);
-        calls = hasSeals ? recorder : calls;
+        if (hasSeals) {
+            calls = observer == null ? recorder : observer.around(recorder);
+        }
     }
 
     @Override

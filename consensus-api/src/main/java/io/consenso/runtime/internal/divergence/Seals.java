@@ -37,6 +37,7 @@ public final class Seals {
     private final SealWriter writer = new SealWriter();
     private final ArrayDeque<EntryOutcome> unsealed = new ArrayDeque<>(4);
     private volatile long unsealedBytes;
+    private @Nullable OutcomeObserver observer;
 
     /** The digest before the unsealed outcomes. It holds from its index on. */
     private EntryOutcome base = EntryOutcome.withoutCalls(Long.MAX_VALUE, 0, 0);
@@ -66,6 +67,10 @@ public final class Seals {
         this.guard = guard;
         this.replay = replay;
         this.mismatchChanged = mismatchChanged;
+    }
+
+    synchronized void observe(OutcomeObserver added) {
+        observer = added;
     }
 
     /** Returns the memory for the calls of the next entry. */
@@ -167,6 +172,7 @@ public final class Seals {
             if (index < base.index()) {
                 continue;
             }
+            showToObserver(sealed, build);
             if (digest != base.digest() && endsTolerance(sealed)) {
                 guard.setOtherRejection(describe(index, digest, sealed.calls(), build));
             } else if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
@@ -182,6 +188,16 @@ public final class Seals {
         }
         if (unsealed.isEmpty() && base.heapBytes() > 0) {
             base = EntryOutcome.withoutCalls(base.index(), base.timeMillis(), base.digest());
+        }
+    }
+
+    private void showToObserver(SealReader.SealedEntry sealed, long build) throws MalformedFrameException {
+        if (observer != null && sealed.digest() == base.digest()) {
+            observer.onMatch(sealed.index());
+        } else if (observer != null) {
+            Mismatch found = describe(sealed.index(), sealed.digest(), sealed.calls(), build);
+            observer.onMismatch(found, found.isFirst() ? DifferenceText.command(base, sealed.calls()) : null);
+            observer = null;
         }
     }
 

@@ -4,17 +4,22 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
+import io.consenso.StateView;
 import io.consenso.internal.codec.DecodingFailures;
 import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.codec.LegacyEncoding;
+import io.consenso.spi.TableCodec;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.rows.DepthSafeCodec;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <V> the values
  */
-public final class Table<K, V> {
+public final class Table<K, V> implements TableCodec<K, V> {
     private final String name;
     private final DepthSafeCodec<K> keys;
     private final DepthSafeCodec<V> values;
@@ -136,6 +141,7 @@ public final class Table<K, V> {
         return new Table<>(family, Codec.BYTES, Codec.BYTES);
     }
 
+    @Override
     public String name() {
         return name;
     }
@@ -186,6 +192,29 @@ public final class Table<K, V> {
     public <I> TableIndex<I, K, V> index(
             String name, Class<I> type, BiFunction<? super K, ? super V, ? extends I> keyOfRow) {
         return TableIndex.of(this, name, type, keyOfRow);
+    }
+
+    @Override
+    public List<Bytes> storedKeys(K key) {
+        Bytes legacy = Bytes.wrap(LegacyEncoding.callToCompare(() -> encodeKey(key)));
+        return Stream.of(legacy, Bytes.wrap(encodeKey(key))).distinct().toList();
+    }
+
+    @Override
+    public Optional<Bytes> storedValue(StateView view, Bytes storedKey) {
+        return view.feature(TableView.class)
+                .orElseThrow(() -> new IllegalArgumentException("the state machine has no tables"))
+                .get(raw(name), storedKey);
+    }
+
+    @Override
+    public K keyOf(Bytes storedKey) {
+        return keys.decode(storedKey);
+    }
+
+    @Override
+    public V valueOf(int version, K key, Bytes storedValue) {
+        return decodeValue(version, key, storedValue.toArray());
     }
 
     DepthSafeCodec<K> keyCodec() {
