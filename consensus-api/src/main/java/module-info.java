@@ -75,6 +75,9 @@ module io.consenso.api {
             io.consenso.testkit;
     exports io.consenso.runtime.internal.replay to
             io.consenso.testkit;
+    exports io.consenso.runtime.internal.restore to
+            consensus.cli,
+            io.consenso.testkit;
     exports io.consenso.runtime.internal.timer to
             io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to

@@ -89,7 +89,7 @@ public final class Arguments {
     }
 
     /** A path in quotes would be relative, and so outside the volume of a container. One that exists may hold data. */
-    private static Path path(String text) {
+    static Path path(String text) {
         Path path = PathText.parse(text);
         if (text.matches("(?s)\\s*([\"']).*\\1\\s*|\\s+[/~].*") && !Files.exists(path)) {
             throw new IllegalArgumentException(

@@ -3,11 +3,16 @@
 package io.consenso.cli;
 
 import io.consenso.PeerId;
+import io.consenso.cli.internal.ArchiveRestore;
+import io.consenso.cli.internal.ArchiveSelection;
 import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.PartitionsBackup;
 import io.consenso.cli.internal.Ranges;
 import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.runtime.Backup;
+import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.Moment;
+import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
@@ -18,6 +23,10 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +41,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Restores a backup. A damaged file is refused before the directory is touched. So is a backup of another group than the
+ * Restores a backup or an archive. A damaged file is refused before the directory is touched. So is a backup of another group than the
  * environment names, because that variable is set for other commands.
  */
 @NullUnmarked // picocli fills the fields
-@Command(name = "restore", description = "Offline: restores a backup as the first member of a new history.")
+@Command(
+        name = "restore",
+        description = "Offline: restores a backup or an archive as the first member of a new history.")
 final class RestoreCommand extends DirectoryCommand {
     /** What {@link Backup#groupOf} reads at most. */
     private static final int BEGINNING_BYTES = 128 << 10;
@@ -46,8 +57,26 @@ final class RestoreCommand extends DirectoryCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "The backup. The directory of partitions needs none.")
-    private Path file;
+            description = "The backup, or the location of an archive. The directory of partitions needs none.")
+    private String location;
+
+    @Option(
+            names = "--until",
+            paramLabel = "MOMENT",
+            description = "Archive: the time or index to restore; the latest by default.")
+    private String until;
+
+    @Option(
+            names = "--history",
+            paramLabel = "ID",
+            description = "Archive: the history; by default, that of the moment.")
+    private String history;
+
+    @Option(
+            names = "--from",
+            paramLabel = "NAME",
+            description = "Archive: the group or partitions to read; by default, --group.")
+    private String from;
 
     @Option(names = "--id", required = true, paramLabel = "ID", description = "The name of the first member.")
     private PeerId id;
@@ -86,9 +115,15 @@ final class RestoreCommand extends DirectoryCommand {
 
     @Override
     public Integer call() throws IOException {
-        if (file == null) {
+        if (location != null && Archive.isArchive(location)) {
+            return restoreArchive();
+        } else if (until != null || history != null || from != null) {
+            throw new IllegalArgumentException("--until, --history and --from need an archive"
+                    + (location == null ? "" : ", which " + location + " is not"));
+        } else if (location == null) {
             return restoreEmptyDirectory();
         }
+        Path file = Arguments.path(location);
         BackupFile source = new BackupFile(file);
         // A pipe can be read only once. It is checked while it is restored.
         if (Files.isRegularFile(file) || !Files.exists(file)) {
@@ -98,6 +133,38 @@ final class RestoreCommand extends DirectoryCommand {
             Optional<PartitionsBackup> all = PartitionsBackup.tryRead(in);
             return all.isPresent() ? restorePartitions(all.get(), in) : restoreGroup(in);
         });
+    }
+
+    private int restoreArchive() throws IOException {
+        Moment moment = until == null ? Moment.LATEST : Moment.parse(until);
+        Clock elsewhere = Clock.fixed(Instant.EPOCH, ZoneOffset.MAX);
+        if (only != null && until != null && !moment.equals(Moment.parse(until, elsewhere))) {
+            throw new IllegalArgumentException(
+                    "with --only, the time must mean the same on all nodes; use --until " + moment);
+        }
+        List<String> lines = new ArrayList<>();
+        List<ArchiveRestore.Row> rows;
+        try (Progress progress = new Progress("reading the archive");
+                ArchiveStore store = ArchiveStore.open(location)) {
+            Archive archive = new Archive(store);
+            ArchiveSelection all = ArchiveSelection.of(archive.groups(), from, group, isGroupExplicit());
+            ArchiveSelection selected = only == null ? all : all.only(only);
+            ArchiveRestore restore = new ArchiveRestore(archive, selected, Optional.ofNullable(history), moment);
+            rows = inStorage(storage -> restore.writeTo(storage, id, progress::step));
+            lines.addAll(restore.report());
+            lines.add(selected.count() == 0 ? startAlone() : startAfter(selected.others()));
+        }
+        return print(lines, rows);
+    }
+
+    private String startAlone() {
+        return "Start " + id + " as the only voter, then add the others.";
+    }
+
+    private static String startAfter(BitSet others) {
+        return others.isEmpty()
+                ? START
+                : "If " + Ranges.format(others) + " are lost, too, restore each on one node. " + START;
     }
 
     private boolean isGroupExplicit() {
@@ -147,10 +214,7 @@ final class RestoreCommand extends DirectoryCommand {
         return print(
                 "Restored the partitions " + Ranges.format(selected.numbers()) + " of " + selected.set()
                         + (done.kept().isEmpty() ? "" : "; an earlier run had restored " + Ranges.shorten(done.kept()))
-                        + (others.isEmpty()
-                                ? ". "
-                                : ". If " + Ranges.format(others) + " are lost, too, restore each on one node. ")
-                        + START,
+                        + ". " + startAfter(others),
                 new PartitionsResult(
                         selected.set(),
                         backup.count(),
@@ -160,7 +224,8 @@ final class RestoreCommand extends DirectoryCommand {
 
     private int restoreGroup(InputStream source) throws IOException {
         if (only != null) {
-            throw new IllegalArgumentException("--only needs a backup of all partitions, which " + file + " is not");
+            throw new IllegalArgumentException(
+                    "--only needs a backup of all partitions, which " + location + " is not");
         }
         byte[] beginning = source.readNBytes(BEGINNING_BYTES);
         Optional<String> stored = Backup.groupOf(new ByteArrayInputStream(beginning));
@@ -171,7 +236,7 @@ final class RestoreCommand extends DirectoryCommand {
                         || !stored.flatMap(PartitionName::setOf).equals(Optional.of(given)))
                 .or(() -> stored)
                 .orElseThrow(() ->
-                        new IllegalArgumentException("the group of " + file + " is unknown; name it with --group"));
+                        new IllegalArgumentException("the group of " + location + " is unknown; name it with --group"));
         Optional<String> other = stored.filter(Predicate.not(name::equals));
         if (other.isPresent() && !isGroupExplicit()) {
             // The name may only be damaged.
@@ -179,7 +244,7 @@ final class RestoreCommand extends DirectoryCommand {
             throw new IllegalArgumentException("the backup is of group '" + other.get() + "', not '" + name
                     + "' as in CONSENSO_GROUP; to restore it under that name, give it with --group");
         }
-        stored.flatMap(PartitionName::parse).ifPresent(from -> requireSameKeys(from, name));
+        stored.flatMap(PartitionName::parse).ifPresent(former -> requireSameKeys(former, name));
         Optional<PartitionName> part = PartitionName.parse(name);
         Backup backup = inStorage(storage -> {
             if (part.isPresent()) {
@@ -191,7 +256,7 @@ final class RestoreCommand extends DirectoryCommand {
                 .orElse("");
         return print(
                 "Restored" + renamed + " up to entry " + backup.index() + ". "
-                        + (part.isPresent() ? START : "Start " + id + " as the only voter, then add the others."),
+                        + (part.isPresent() ? START : startAlone()),
                 backup);
     }
 

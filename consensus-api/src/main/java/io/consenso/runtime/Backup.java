@@ -12,11 +12,16 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.Version;
+import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.restore.RestorePoint;
+import io.consenso.runtime.internal.restore.RestoreTarget;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.Identity;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
@@ -194,6 +199,28 @@ public record Backup(long index, long length, int checksum) {
                             ForeignText.line(group));
         }
         return backup;
+    }
+
+    /**
+     * Restores a moment of an archive into a storage that no node uses, and returns its history and last entry. Continue as
+     * after {@link #restore}. The replica applies the archived entries at its first start. Does not close the archive.
+     *
+     * @param until an index, a time such as {@code 2027-01-31T14:05:00Z}, or {@code latest}
+     * @param history the id of a history, or empty for the one that the group had at that moment
+     * @throws IllegalStateException if the storage has data of this group
+     * @throws IOException if the archive lacks the moment or is damaged, or the storage cannot be written. You can try again
+     */
+    public static Description restoreArchive(
+            ArchiveStore archive, String until, String history, Storage storage, String group, PeerId self)
+            throws IOException {
+        Moment moment = Moment.parse(until);
+        Optional<String> choice = Optional.of(history).filter(id -> !id.isEmpty());
+        RestorePoint point = RestorePoint.find(new Archive(archive).history(group, choice, moment), moment);
+        point.restoreTo(new RestoreTarget(storage, group, self));
+        return new Description(
+                point.last().index(),
+                Optional.of(group),
+                Optional.of(point.history().identity()));
     }
 
     /**

@@ -18,6 +18,7 @@ import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.StorageMismatch;
 import io.consenso.spi.MalformedFrameException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Connects the {@link GroupFormation} with the loop, and starts the engine as soon as the storage has entered a group. */
@@ -29,6 +30,8 @@ public final class Bootstrap extends LoopTask {
     private final GroupIdInquiry inquiry;
     private final FoundingWatch watch;
     private final boolean isBackup;
+    private final BooleanSupplier isHeld;
+    private Optional<Membership> heldFounders = Optional.empty();
     private Consumer<Hello> listener = hello -> {};
 
     /** The members with which this replica forms the group, until it is a member. */
@@ -36,17 +39,23 @@ public final class Bootstrap extends LoopTask {
 
     /** Begins to form the group, unless the storage belongs to a member. The newest snapshot must be restored. */
     public Bootstrap(ReplicaLoop<?> loop) {
+        this(loop, () -> false);
+    }
+
+    /** Forms no group while the condition holds. Its owner must activate this task afterwards. */
+    public Bootstrap(ReplicaLoop<?> loop, BooleanSupplier isHeld) {
         super(loop);
+        this.isHeld = isHeld;
         stored = loop.log().stored();
         current = loop.current();
-        formation = new GroupFormation(loop.context(), loop.setup(), loop.log(), loop.frames());
+        formation = new GroupFormation(loop.context(), loop.setup(), loop.log(), loop.frames(), isHeld);
         joinHandshake = formation.joinHandshake();
         inquiry = new GroupIdInquiry(loop.context());
         founding = formation.founding();
         watch = new FoundingWatch(
                 loop.context().self(),
                 stored,
-                loop.setup().founders().isPresent(),
+                loop.setup().founders().isPresent() && !stored.isRestored(),
                 loop.context().host().nanoTime());
         isBackup = stored.isRestored();
         Optional<Membership> members = current.restored()
@@ -68,13 +77,16 @@ public final class Bootstrap extends LoopTask {
 
     /** Begins to form a group, unless the storage is bound to one. Any thread. */
     public void found(Membership members) {
-        submit(() -> {
-            if (formation.found(members)) {
-                founding = Optional.of(members);
-                current.awaitFounding(members);
-                current.beginIfMember();
-            }
-        });
+        submit(() -> foundUnlessHeld(members));
+    }
+
+    private void foundUnlessHeld(Membership members) {
+        heldFounders = isHeld.getAsBoolean() ? Optional.of(members) : Optional.empty();
+        if (heldFounders.isEmpty() && formation.found(members)) {
+            founding = Optional.of(members);
+            current.awaitFounding(members);
+            current.beginIfMember();
+        }
     }
 
     /** Returns how far this storage has come on its way into a group. Any thread. */
@@ -112,6 +124,7 @@ public final class Bootstrap extends LoopTask {
     @Override
     protected void beforeProposals(long nowNanos) {
         if (!formation.isMember()) {
+            heldFounders.ifPresent(this::foundUnlessHeld);
             formation.proceed();
             current.beginIfMember();
         }

@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.proto.GroupConfig;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -40,13 +41,16 @@ public final class GroupFormation {
     private final StorageMismatches mismatches;
     private final JoinHandshake joinHandshake;
     private final Handshakes handshakes;
+    private final BooleanSupplier isHeld;
 
     /**
      * Starts to form the group, unless the storage already belongs to a member.
      *
      * @param setup the configuration that all members must share
      */
-    GroupFormation(ReplicaContext context, GroupSetup<?> setup, ReplicaLog log, FrameSender frames) {
+    GroupFormation(
+            ReplicaContext context, GroupSetup<?> setup, ReplicaLog log, FrameSender frames, BooleanSupplier isHeld) {
+        this.isHeld = isHeld;
         this.context = context;
         stored = log.stored();
         peers = stored.peers();
@@ -87,7 +91,7 @@ public final class GroupFormation {
 
     /** Takes the next step of the founding. Call it before a poll, which writes the step. */
     void proceed() {
-        if (founding().isEmpty()) {
+        if (founding().isEmpty() || isHeld.getAsBoolean()) {
             return;
         }
         FoundingRecord before = stored.record();

@@ -56,8 +56,11 @@ final class Ancestors {
 
     synchronized void restore(SnapshotHeader header, long index) {
         stored = header.getFeed().getAncestorsList().stream().map(Place::decode).toList();
-        endOfSnapshot = header.hasIdentity()
-                ? Optional.of(Place.after(index).in(Optional.of(IdentityCodec.decode(header.getIdentity()))))
-                : Optional.empty();
+        snapshotEndsAt(IdentityCodec.decode(header.getIdentity()), index);
+    }
+
+    synchronized void snapshotEndsAt(GroupIdentity logged, long index) {
+        endOfSnapshot =
+                logged.groupId() != 0 ? Optional.of(Place.after(index).in(Optional.of(logged))) : Optional.empty();
     }
 }

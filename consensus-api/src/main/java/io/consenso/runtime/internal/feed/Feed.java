@@ -132,6 +132,11 @@ public final class Feed {
         return store.backlog();
     }
 
+    /** Records where the restored history ends, if the replica has applied entries of it after its snapshot. */
+    public void backupEndsAt(GroupIdentity logged, long index) {
+        ancestors.snapshotEndsAt(logged, index);
+    }
+
     Ancestors ancestors() {
         return ancestors;
     }

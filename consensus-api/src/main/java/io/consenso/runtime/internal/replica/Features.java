@@ -33,6 +33,7 @@ import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.remote.ClientNotices;
 import io.consenso.runtime.internal.repair.Convergence;
 import io.consenso.runtime.internal.repair.Repairs;
+import io.consenso.runtime.internal.restore.RestoredLog;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.space.DiskSpace;
@@ -60,6 +61,7 @@ final class Features {
     final Migrations migrations;
     final CheckRequests checks;
     final Snapshots snapshots;
+    final RestoredLog restoredLog;
     final Bootstrap bootstrap;
     final ClientNotices clientNotices;
     final Repairs<?> repairs;
@@ -111,7 +113,8 @@ final class Features {
                             snapshots.capture()));
             snapshots.restoreAtStart(newest);
 
-            bootstrap = new Bootstrap(loop);
+            restoredLog = new RestoredLog(loop, snapshots.demand(), effects.feed());
+            bootstrap = new Bootstrap(loop, restoredLog::isPending);
             clientNotices = new ClientNotices(loop);
             repairs = new Repairs<>(loop, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
@@ -135,6 +138,7 @@ final class Features {
         Convergence convergence = new Convergence(loop, digests, snapshots.demand(), repairs, transfer);
         versions.prepareWith(convergence::prepare);
         return List.of(
+                restoredLog,
                 bootstrap,
                 new RemovalNotices(loop),
                 clientNotices,

@@ -91,7 +91,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         } else if (difference.isPresent()) {
             return difference;
         } else if (!parts.loop.current().isMember()) {
-            return Optional.of("not a member of the group");
+            return parts.features.restoredLog.problem().or(() -> Optional.of("not a member of the group"));
         } else if (parts.loop.end().progress().leader().isEmpty()) {
             return Optional.of("no leader is known");
         } else if (context.space().isFull()) {

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.DiskState;
 import io.consenso.ForeignText;
+import io.consenso.Membership;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.commandlog.LogServer;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
@@ -22,6 +23,7 @@ import io.consenso.runtime.internal.node.VirtualCallers;
 import io.consenso.runtime.internal.remote.ClientServer;
 import io.consenso.runtime.internal.remote.MemberCalls;
 import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.runtime.internal.restore.RestoredLog;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotPolicy;
@@ -85,7 +87,9 @@ final class ReplicaAssembly {
         store = new IntactSnapshots(context, replication.state().feature(DiskState.class));
         // Only a member can be repaired. For others, the store says what is wrong.
         Optional<SnapshotStore.Stored> newest = state.isMember() ? store.latest() : store.latestOrThrow();
-        checks.requireVoters(newest.map(snapshot -> snapshot.meta().membership()));
+        Optional<Membership> ofLog = RestoredLog.members(state, stored, context.self());
+        checks.requireVoters(
+                newest.map(snapshot -> snapshot.meta().membership()).or(() -> ofLog));
         LogTail tail = new LogTail(
                 stored,
                 options.cacheBytes(),

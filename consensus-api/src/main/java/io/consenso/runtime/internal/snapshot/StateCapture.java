@@ -150,7 +150,8 @@ final class StateCapture implements StatePart {
     }
 
     private Membership members() {
-        return members.orElseGet(() -> current.founders().orElseThrow());
+        // Only a restored log is applied before the group is formed.
+        return members.or(current::founders).orElseGet(() -> Membership.of(List.of(context.self())));
     }
 
     /** Captures the state as soon as at least one entry is applied. */
