@@ -43,6 +43,9 @@ final class S3Store implements ArchiveStore {
     private @Nullable S3Client client;
     private boolean isClosed;
 
+    /** SeaweedFS counts emptied folders towards the size of a page, and silently leaves out the keys that follow them. */
+    private volatile boolean needsFullPages = true;
+
     S3Store(S3Location location) {
         this.location = location;
     }
@@ -85,8 +88,12 @@ final class S3Store implements ArchiveStore {
         int emptyPages = 0;
         while (keys.size() < countMax) {
             int known = keys.size();
-            request.maxKeys(Math.min(PAGE_KEYS_MAX, countMax - known));
+            request.maxKeys(needsFullPages ? PAGE_KEYS_MAX : Math.min(PAGE_KEYS_MAX, countMax - known));
             ListObjectsV2Response page = call("list", prefix, s3 -> s3.listObjectsV2(request.build()));
+            needsFullPages = page.sdkHttpResponse()
+                    .firstMatchingHeader("Server")
+                    .orElse("")
+                    .startsWith("SeaweedFS");
             if (page.isTruncated() == null) {
                 throw new IOException(message("list", prefix, "the answer is not a listing of S3; check the endpoint"));
             }
@@ -105,7 +112,7 @@ final class S3Store implements ArchiveStore {
             }
             request.continuationToken(page.nextContinuationToken());
         }
-        return keys;
+        return List.copyOf(keys.subList(0, Math.min(countMax, keys.size())));
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class S3Server extends ProcessCluster<LocalProcess> {
 
     /** Creates a server that is not started yet, and that keeps its files in this directory. */
     public S3Server(Path directory) {
-        super(directory.toAbsolutePath(), Duration.ofSeconds(120), Duration.ofMillis(200));
+        super(directory.toAbsolutePath(), Duration.ofMinutes(2), Duration.ofMillis(200));
         weed = add(new LocalProcess("weed", command(), log("weed")));
         killAtExit = new Thread(new LocalCluster<>(processes())::close);
         Runtime.getRuntime().addShutdownHook(killAtExit);
