@@ -48,6 +48,7 @@ module io.consenso.api {
             io.consenso.protobuf,
             io.consenso.storage.rocksdb;
     exports io.consenso.internal.disk to
+            consensus.cli,
             io.consenso.storage.rocksdb,
             io.consenso.testkit;
     exports io.consenso.internal.json to
@@ -78,6 +79,8 @@ module io.consenso.api {
     exports io.consenso.runtime.internal.restore to
             consensus.cli,
             io.consenso.testkit;
+    exports io.consenso.runtime.internal.scan to
+            consensus.cli;
     exports io.consenso.runtime.internal.timer to
             io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to

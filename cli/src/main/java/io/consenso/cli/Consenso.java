@@ -21,6 +21,8 @@ import picocli.CommandLine.Command;
             StatusCommand.class,
             StatusCommand.Watch.class,
             CheckCommand.class,
+            GetCommand.class,
+            ScanCommand.class,
             GroupCommand.Members.class,
             GroupCommand.Identity.class,
             GroupCommand.Add.class,
@@ -50,7 +52,8 @@ import picocli.CommandLine.Command;
             "2:wrong options",
             "3:the change may still take effect",
             "4:status: there is a leader, but a member is not ready or a copy is missing; check: a member was not checked",
-            "5:check: a member differs"
+            "5:check: a member differs",
+            "6:get: a key was not found"
         },
         footer =
                 "%nThe variables CONSENSO_AT, CONSENSO_GROUP, CONSENSO_CLUSTER, CONSENSO_TLS and%nCONSENSO_TIMEOUT replace the options with these names.")
@@ -60,6 +63,7 @@ public final class Consenso {
     static final int UNKNOWN = 3;
     static final int DEGRADED = 4;
     static final int DIFFERENT = 5;
+    static final int NOT_FOUND = 6;
 
     private static final int MESSAGE_LENGTH_MAX = 4_000;
 

@@ -24,6 +24,7 @@ import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.VirtualCallers;
 import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.runtime.internal.scan.StateQuestions;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.List;
@@ -137,6 +138,17 @@ final class ReplicaReads {
         AtomicReference<List<WaitingTimer>> page = new AtomicReference<>(List.of());
         Runnable list = () -> page.set(effects.timers().timers().page(prefix, after));
         return MappedFuture.of(query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null, list), passed -> page.get());
+    }
+
+    /** Answers an administrator's question about tables or timers, as a linearizable read. */
+    CompletableFuture<Bytes> inspect(String topic, Bytes question) {
+        int bytesMax = StateQuestions.replyBytesMax(context.transport());
+        if (topic.equals(StateQuestions.TIMERS)) {
+            return StateQuestions.answerTimers(this::timers, question, bytesMax);
+        } else if (kind.hasState() && apply.views().isEmpty()) {
+            return CompletableFuture.failedFuture(StateQuestions.noTables());
+        }
+        return read(ReadMode.LINEARIZABLE, view -> StateQuestions.answerTables(view, question, bytesMax));
     }
 
     Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {

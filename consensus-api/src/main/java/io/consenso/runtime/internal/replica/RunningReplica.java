@@ -39,6 +39,7 @@ import io.consenso.runtime.internal.membership.LongIds;
 import io.consenso.runtime.internal.membership.StorageReplacement;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.runtime.internal.scan.StateQuestions;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -239,6 +240,7 @@ public final class RunningReplica implements ServedReplica {
         return switch (topic) {
             case LogServer.ENTRIES -> parts.logServer.entriesAfter(question.toLong());
             case LogServer.SESSIONS -> parts.logServer.sessions();
+            case StateQuestions.TABLES, StateQuestions.TIMERS -> reads.inspect(topic, question);
             default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
         };
     }

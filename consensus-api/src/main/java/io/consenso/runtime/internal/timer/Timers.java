@@ -56,6 +56,13 @@ public final class Timers {
         this.leases = leases;
     }
 
+    /** Returns the timers of a snapshot, for listing them without a replica; see {@link #restore}. */
+    public static Timers ofSnapshot(SnapshotHeader header, @Nullable ReservedRows rows) {
+        Timers timers = new Timers(new TimerSet(), new LeaseClock(() -> 0));
+        timers.restore(header, rows);
+        return timers;
+    }
+
     /** Returns the name as it is after a snapshot. UTF-8 has no unpaired surrogates. */
     public static String storedName(String name) {
         return Bytes.ofUtf8(name).toUtf8();
