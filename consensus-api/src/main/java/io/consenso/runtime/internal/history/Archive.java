@@ -37,10 +37,11 @@ public final class Archive {
     public List<String> groups() throws IOException {
         Set<String> groups = new TreeSet<>();
         for (Matcher name : registry.list(Registration.NAME, "").all()) {
+            Optional<String> group = Registration.unescape(name.group(1));
             groups.add(
-                    name.group(1).contains("_")
-                            ? registry.get(name.group(), Registration::read).group()
-                            : name.group(1));
+                    group.isPresent()
+                            ? group.get()
+                            : registry.get(name.group(), Registration::read).group());
         }
         if (groups.isEmpty()) {
             throw new IOException("there is no archive at " + registry.store() + "; check the location");
@@ -101,6 +102,6 @@ public final class Archive {
         if (!stored.equals(Optional.of(wanted))) {
             registry.put(history.name, wanted::writeTo);
         }
-        return new HistoryWriter(this, history, retention);
+        return new HistoryWriter(this, history, wanted);
     }
 }

@@ -131,7 +131,8 @@ public final class ArchivedHistory implements RecordedHistory {
             advice = "the archive has neither a snapshot nor the beginning of the log";
         } else {
             advice = "the first moment that can be restored is "
-                    + snapshots.get(0).point();
+                    + snapshots.get(0).point()
+                    + (identity.historyId() == 0 ? "" : "; verify-backup lists earlier histories");
         }
         return new IOException(this + " cannot be restored to " + moment + ": " + advice);
     }

@@ -5,19 +5,18 @@ package io.consenso.runtime.internal.history;
 import io.consenso.Bytes;
 import io.consenso.spi.Entry;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
 /** Adds to one history. Several writers need no lock, as long as all pass only committed entries. Thread-safe. */
 public final class HistoryWriter {
     private final Archive archive;
     private final ArchivedHistory history;
-    private final Duration retention;
+    private final Registration registration;
 
-    HistoryWriter(Archive archive, ArchivedHistory history, Duration retention) {
+    HistoryWriter(Archive archive, ArchivedHistory history, Registration registration) {
         this.archive = archive;
         this.history = history;
-        this.retention = retention;
+        this.registration = registration;
     }
 
     /** Returns a new reader of this history. */
@@ -42,11 +41,15 @@ public final class HistoryWriter {
 
     /** Begins to upload a snapshot, whose content consists of these parts. */
     public SnapshotUpload snapshot(LogPoint point, List<SnapshotPart> parts) throws IOException {
+        // The archive may have been emptied since this writer began.
+        if (history.registration().isEmpty()) {
+            history.registry.put(history.name, registration::writeTo);
+        }
         return new SnapshotUpload(history, point, parts);
     }
 
     /** Deletes up to so many expired objects of this group. Returns false if there may be more. */
     public boolean expire(long nowMillis, int countMax) throws IOException {
-        return new Retention(retention.toMillis(), countMax).expire(archive, history, nowMillis);
+        return new Retention(registration.retentionMillis(), countMax).expire(archive, history, nowMillis);
     }
 }

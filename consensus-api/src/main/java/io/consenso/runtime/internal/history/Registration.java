@@ -5,8 +5,11 @@ package io.consenso.runtime.internal.history;
 import io.consenso.Bytes;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
-import java.util.Locale;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -19,12 +22,25 @@ record Registration(String group, long beganMillis, long retentionMillis) {
 
     /** Returns a name that is valid and unique on every file system, even on one that ignores case. */
     static String escape(String group) {
-        if (group.length() <= ESCAPED_LENGTH_MAX && group.matches("[a-z0-9][a-z0-9.-]*")) {
-            return group;
+        byte[] bytes = Bytes.ofUtf8(group).toArray();
+        StringBuilder name = new StringBuilder();
+        for (byte code : bytes) {
+            boolean isPlain = (code >= 'a' && code <= 'z')
+                    || (code >= '0' && code <= '9')
+                    || (!name.isEmpty() && (code == '.' || code == '-'));
+            name.append(
+                    isPlain ? Character.toString(code) : "_" + HexFormat.of().toHexDigits(code));
         }
-        String readable = group.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
-        return readable.substring(0, Math.min(readable.length(), ESCAPED_LENGTH_MAX)) + "_"
-                + UUID.nameUUIDFromBytes(Bytes.ofUtf8(group).toArray());
+        return name.length() <= ESCAPED_LENGTH_MAX
+                ? name.toString()
+                : name.substring(0, ESCAPED_LENGTH_MAX) + "__" + UUID.nameUUIDFromBytes(bytes);
+    }
+
+    /** Returns the name of the group, or empty if it was shortened. */
+    static Optional<String> unescape(String name) {
+        return name.replaceAll("_[0-9a-f]{2}", "").contains("_")
+                ? Optional.empty()
+                : Optional.of(URLDecoder.decode(name.replace('_', '%'), StandardCharsets.UTF_8));
     }
 
     static Registration read(ByteBuffer in) {

@@ -1,0 +1,117 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
+import io.consenso.runtime.internal.history.LogPoint;
+import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.history.SnapshotUpload;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class RetentionTest extends ArchiveFixture {
+    private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
+
+    /** Writes a snapshot every 20 seconds. */
+    private void run(long from, long to) throws IOException {
+        for (long index = from + 20; index <= to; index += 20) {
+            append(index - 19, index);
+            snapshot(index, "head" + index, "shared");
+        }
+    }
+
+    @Test
+    void keepsTheRetentionWhereverAPassStops() throws IOException {
+        begin(at(5), "abandoned").step(source("abandoned"));
+        run(0, 300);
+        while (!writer.expire(300_000, 1)) {
+            assertThat(problems()).isEmpty();
+        }
+        assertThat(ranges()).containsExactly("180-300");
+        assertThat(store.keys("/log/")).hasSize(6);
+        assertThat(store.keys("/chunks/")).hasSize(8);
+        assertThatThrownBy(() -> history.locate(Moment.ofIndex(9)))
+                .hasMessageEndingWith("first moment that can be restored is " + at(180));
+    }
+
+    @Test
+    void aJumpOfTheClockDeletesNothingEarly() throws IOException {
+        run(0, 300);
+        writer.expire(YEAR_MILLIS, 1000);
+        assertThat(ranges()).containsExactly("180-300");
+        finish(begin(new LogPoint(302, YEAR_MILLIS), "x"), "x");
+        writer.expire(YEAR_MILLIS, 1000);
+        assertThat(ranges()).containsExactly("200-300", "302-302");
+    }
+
+    @Test
+    void anIncompleteSnapshotDoesNotReplaceOlderOnes() throws IOException {
+        run(0, 300);
+        store.delete(store.keys("0180/").get(0));
+        writer.expire(300_000, 1000);
+        assertThat(ranges()).containsExactly("160-300");
+    }
+
+    @Test
+    void anUploadNoticesThatItsReusedChunksHaveExpired() throws IOException {
+        snapshot(1, "old");
+        SnapshotUpload slow = begin(at(301), "old", "own");
+        slow.step(source("old", "own"));
+        slow.step(source("old", "own"));
+        run(0, 300);
+        writer.expire(300_000, 1000);
+        finish(slow, "old", "own");
+        assertThat(newestSnapshot()).isEqualTo("oldown");
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void aPassNoticesAnUploadThatEndsDuringIt() throws IOException {
+        snapshot(1, "old");
+        SnapshotUpload slow = begin(at(301), "old");
+        run(0, 300);
+        store.setFaults((call, key) -> {
+            if (call == MemoryArchiveStore.Call.DELETE) {
+                store.setFailing(false);
+                assertThat(finish(slow, "old")).isZero();
+            }
+            return MemoryArchiveStore.Fault.NONE;
+        });
+        writer.expire(300_000, 1000);
+        assertThat(newestSnapshot()).isEqualTo("old");
+    }
+
+    @Test
+    void anOvertakenUploadLeavesNoBrokenSnapshot() throws IOException {
+        SnapshotUpload slow = begin(at(5), "own");
+        slow.step(source("own"));
+        run(0, 300);
+        writer.expire(300_000, 1000);
+        finish(slow, "own");
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void anotherHistoryKeepsItsOwnRetentionAndItsLastState() throws IOException {
+        run(0, 60);
+        append(61, 65);
+        writer = archive.writer("kv", new GroupIdentity(5, 0), 70_000, Duration.ofSeconds(1));
+        run(60, 160);
+        writer.expire(160_000, 1000);
+        assertThat(ranges()).containsExactly("0-65");
+        run(160, 400);
+        String lastHead = store.keys("kv_a1-0/chunks/0000000000000000060/").get(0);
+        Bytes intact = store.objects().get(lastHead);
+        store.damage(lastHead);
+        writer.expire(400_000, 1000);
+        assertThat(ranges()).containsExactly("0-65");
+        store.put(lastHead, intact);
+        writer.expire(400_000, 1000);
+        assertThat(ranges()).containsExactly("60-65");
+    }
+}
