@@ -1,0 +1,111 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli.internal;
+
+import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.ArchivedHistory;
+import io.consenso.runtime.internal.history.LogPoint;
+import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.history.Verification;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code verify-backup} finds in an archive. The components are the fields of its JSON.
+ *
+ * @param missing the partitions of which the archive has nothing, although it has others of their set
+ */
+public record ArchiveReport(List<History> histories, List<String> missing) {
+    /** The ids are named as in the output of {@code identity}. */
+    public record History(
+            String name,
+            String group,
+            String history,
+            List<Range> ranges,
+            @Nullable String completeUntil,
+            List<String> problems) {}
+
+    /** Moments that can be restored. */
+    public record Range(Point first, Point last) {}
+
+    /** The time is null before the first command. */
+    public record Point(long index, @Nullable String time) {
+        static Point of(LogPoint point) {
+            return new Point(point.index(), format(point.timeMillis()));
+        }
+
+        String text() {
+            return index == 0 ? "the beginning" : "entry " + index + (time == null ? "" : " (" + time + ")");
+        }
+    }
+
+    /** Reads every object of every history. */
+    public static ArchiveReport of(Archive archive, Consumer<String> progress) throws IOException {
+        List<String> groups = archive.groups();
+        List<History> histories = new ArrayList<>();
+        for (String group : groups) {
+            for (ArchivedHistory history : archive.histories(group)) {
+                progress.accept("checking " + history);
+                histories.add(check(history));
+            }
+        }
+        histories.sort(
+                Comparator.comparing(History::name).thenComparing(history -> String.valueOf(history.completeUntil())));
+        return new ArchiveReport(
+                histories,
+                groups.stream()
+                        .flatMap(group -> PartitionName.parse(group).stream())
+                        .map(name -> new PartitionName(name.set(), 0, name.count()))
+                        .distinct()
+                        .flatMap(first -> IntStream.range(0, first.count())
+                                .mapToObj(number -> new PartitionName(first.set(), number, first.count()).group()))
+                        .filter(group -> !groups.contains(group))
+                        .toList());
+    }
+
+    private static History check(ArchivedHistory history) throws IOException {
+        long completeUntil = history.completeUntilMillis();
+        Verification.Report report = Verification.of(history);
+        return new History(
+                history.group(),
+                Long.toHexString(history.identity().groupId()),
+                Long.toHexString(history.identity().historyId()),
+                report.ranges().stream()
+                        .map(range -> new Range(Point.of(range.first()), Point.of(range.last())))
+                        .toList(),
+                report.problems().isEmpty() ? format(completeUntil) : null,
+                report.problems());
+    }
+
+    private static @Nullable String format(long timeMillis) {
+        return timeMillis == 0 ? null : Moment.format(timeMillis);
+    }
+
+    public boolean isIntact() {
+        return missing.isEmpty()
+                && histories.stream()
+                        .allMatch(history ->
+                                history.problems().isEmpty() && history.ranges().size() == 1);
+    }
+
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        for (History history : histories) {
+            String verdict = history.ranges().size() > 1 ? "the log has a gap" : "no damage";
+            lines.add(history.name() + ": " + (history.problems().isEmpty() ? verdict : "damaged or incomplete")
+                    + "; history " + history.group() + "-" + history.history()
+                    + (history.completeUntil() == null ? "" : ", archived until " + history.completeUntil()));
+            history.ranges()
+                    .forEach(range -> lines.add("  can be restored from "
+                            + range.first().text() + " to " + range.last().text()));
+            history.problems().forEach(problem -> lines.add("  " + problem));
+        }
+        missing.forEach(group -> lines.add(group + ": not in the archive"));
+        return lines;
+    }
+}

@@ -1,0 +1,93 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
+import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.HistoryWriter;
+import io.consenso.runtime.internal.history.LogPoint;
+import io.consenso.spi.ArchiveStore;
+import io.consenso.spi.Entry;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("process")
+class VerifyArchiveTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void printsWhatCanBeRestored() throws IOException {
+        write("kv").heartbeat(3, 5000);
+        assertThat(verify(0, directory.toString())).isEqualToNormalizingNewlines("""
+                kv: no damage; history a1-0, archived until 1970-01-01T00:00:05.000Z
+                  can be restored from the beginning to entry 3
+                """);
+        assertThat(verify(0, directory.toUri().toString(), "--json"))
+                .contains("\"last\":{\"index\":3,", "\"problems\":[]");
+    }
+
+    @Test
+    void namesTheDamageAndTheLastMoment() throws IOException {
+        write("kv");
+        String key = ArchiveStore.open(directory.toString())
+                .list("kv_a1-0/log/", "", 3)
+                .get(1);
+        Files.writeString(directory.resolve(key), "something else");
+        assertThat(verify(1, directory.toString())).contains(key + " is damaged", "can be restored is entry 1");
+    }
+
+    @Test
+    void failsAtAGap() throws IOException {
+        write("kv").snapshot(new LogPoint(9, 0), List.of()).step((offset, length) -> Bytes.EMPTY);
+        assertThat(verify(1, directory.toString())).contains("has a gap", "to entry 3", "from entry 9");
+    }
+
+    @Test
+    void failsIfAPartitionIsMissing() throws IOException {
+        write("orders.0-of-2");
+        assertThat(verify(1, directory.toString())).contains("orders.1-of-2: not in the archive");
+    }
+
+    @Test
+    void refusesAWrongLocation() {
+        assertThat(verify(1, directory.toString())).contains("no archive at");
+        assertThat(verify(1, directory + "/typo")).contains("typo");
+        assertThat(verify(2, "'quoted'")).contains("remove the quotes");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    private HistoryWriter write(String group) throws IOException {
+        HistoryWriter writer = new Archive(ArchiveStore.open(directory.toString()))
+                .writer(group, new GroupIdentity(0xA1, 0), 1, Duration.ofDays(1));
+        for (long index = 1; index <= 3; index++) {
+            writer.append(new LogPoint(index - 1, 0), List.of(new Entry(index, 1, Entry.Kind.NOOP, Bytes.EMPTY)));
+        }
+        return writer;
+    }
+
+    private static String verify(int exitCode, String... words) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int code = Consenso.commandLine(Map.of())
+                .setOut(writer)
+                .setErr(writer)
+                .execute(Stream.concat(Stream.of("verify-backup"), Stream.of(words))
+                        .toArray(String[]::new));
+        assertThat(code).as("%s", output).isEqualTo(exitCode);
+        return output.toString();
+    }
+}
