@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
+import io.consenso.runtime.internal.history.Archive;
 import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.SnapshotUpload;
+import io.consenso.spi.ArchiveStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest extends ArchiveFixture {
@@ -113,5 +117,36 @@ class RetentionTest extends ArchiveFixture {
         store.put(lastHead, intact);
         writer.expire(400_000, 1000);
         assertThat(ranges()).containsExactly("60-65");
+    }
+
+    @Test
+    void findsTheEndAlthoughListingsOfTheExpiredLogEndEarly() throws IOException {
+        run(20_000, 20_040);
+        snapshot(20_090, "after a gap");
+        ArchiveStore server = new ArchiveStore() {
+            @Override
+            public List<String> list(String prefix, String after, int countMax) throws IOException {
+                return after.contains("/0000/") ? List.of() : store.list(prefix, after, countMax);
+            }
+
+            @Override
+            public Optional<Bytes> get(String key) throws IOException {
+                return store.get(key);
+            }
+
+            @Override
+            public void put(String key, Bytes content) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public void delete(String key) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        var reader = new Archive(server).history("kv", FIRST);
+        assertThat(reader.logEnd()).isEqualTo(at(20_040));
+        history = reader;
+        assertThat(ranges()).containsExactly("20020-20040", "20090-20090");
     }
 }

@@ -115,7 +115,15 @@ public final class Verification {
     /** Returns the ends of the unbroken runs of entries, by their first index. */
     private NavigableMap<Long, LogPoint> intactRuns(long end) throws IOException {
         NavigableMap<Long, LogPoint> runs = new TreeMap<>();
-        Folder.Listing listing = history.log.segmentsAfter(0);
+        // Without entry 1, no restore needs the log before the first snapshot.
+        Segment oldest = Segment.next(history.log.segmentsAfter(0));
+        long from = oldest != null && Segment.isSameFolder(1, oldest.first())
+                ? 0
+                : Manifest.list(history).stream()
+                        .mapToLong(Manifest::index)
+                        .min()
+                        .orElse(0);
+        Folder.Listing listing = history.log.segmentsAfter(from);
         for (Segment segment = Segment.next(listing);
                 segment != null && segment.first() <= end;
                 segment = Segment.next(listing)) {
