@@ -31,6 +31,7 @@ final class GetCommand extends StateCommand {
     private List<String> words;
 
     private final Set<String> found = new HashSet<>();
+    private boolean hasOpaqueKeys;
 
     private List<String> keys() {
         return words.stream().skip(readsTimers ? 0 : 1).distinct().toList();
@@ -44,6 +45,7 @@ final class GetCommand extends StateCommand {
     @Override
     void read(StateSource source, Consumer<ShownRow> output) throws IOException {
         TableScan scan = readsTimers ? null : new TableScan(source, words.get(0), index);
+        hasOpaqueKeys |= scan != null && scan.hasOpaqueKeys();
         for (String key : keys()) {
             Consumer<ShownRow> target = output.andThen(row -> found.add(key));
             if (readsTimers) {
@@ -66,8 +68,10 @@ final class GetCommand extends StateCommand {
             return 0;
         }
         String problem = readsTimers ? ": no timer has the name " : ": no row has the key ";
-        missing.forEach(key ->
-                command.commandLine().getErr().println(command.root().name() + problem + ForeignText.quoted(key)));
+        String hint = hasOpaqueKeys ? "; a codec has encoded these keys, so write them as 'scan' prints them" : "";
+        missing.forEach(key -> command.commandLine()
+                .getErr()
+                .println(command.root().name() + problem + ForeignText.quoted(key) + hint));
         return Consenso.NOT_FOUND;
     }
 }

@@ -121,6 +121,7 @@ abstract class StateCommand extends GroupCommand {
 
     private int runOnBackup(BackupFile file) throws IOException {
         require(Files.isRegularFile(backup), backup + " is not a file; 'consenso backup' writes one");
+        require(temporary == null || Files.isDirectory(temporary), "--temp-dir must name an existing directory");
         String group = command.findOption("--group").getValue();
         BackupFile.Content content = file.verify(all -> selection(all, group));
         if (group != null && content.partitions().isEmpty()) {

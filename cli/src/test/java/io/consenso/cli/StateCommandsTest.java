@@ -185,6 +185,8 @@ final class StateCommandsTest {
 
         assertThat(both(Consenso.NOT_FOUND, "get seats aida,-1 aida,1").lines())
                 .containsExactly("aida,1" + FREE, "consenso: no row has the key 'aida,-1'");
+        assertThat(both(Consenso.NOT_FOUND, "get prices -1")).contains("no row has the key '-1'");
+        assertThat(both(Consenso.NOT_FOUND, "get blobs 1")).contains("as 'scan' prints them");
         assertThat(both(Consenso.USAGE, "get seats aida 1")).contains("separate them with commas");
         assertThat(both(Consenso.USAGE, "scan seat")).contains("no table 'seat'", "blobs, every, prices, seats");
         assertThat(both(Consenso.USAGE, "scan seats --index sale")).contains("no index 'sale'", "by-sale, later");

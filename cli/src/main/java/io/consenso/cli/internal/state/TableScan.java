@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -74,6 +75,13 @@ public final class TableScan {
 
     private static String orUnknown(String codec) {
         return codec.isEmpty() ? "unknown" : codec;
+    }
+
+    /** Returns whether only the application can encode the keys, so that a typed number or text may miss its row. */
+    public boolean hasOpaqueKeys() {
+        return index == null
+                && table.getKeyLayout().isEmpty()
+                && Set.of("", "custom", "protobuf", "json").contains(table.getKeyCodec());
     }
 
     /** Returns the range of the rows with a key. In an index, these may be many. */
