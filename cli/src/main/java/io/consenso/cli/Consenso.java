@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
             CheckCommand.class,
             GetCommand.class,
             ScanCommand.class,
+            LogCommand.class,
             GroupCommand.Members.class,
             GroupCommand.Identity.class,
             GroupCommand.Add.class,

@@ -51,7 +51,8 @@ public final class LogServer {
             if (entries.isEmpty()) {
                 page.setFirstIndex(loop.log().tail().firstIndex());
             }
-            return page.build();
+            return page.setKnowsLeader(loop.end().progress().leader().isPresent())
+                    .build();
         });
     }
 

@@ -61,6 +61,10 @@ public final class StoredHistory implements RecordedHistory {
                 .orElse(log.firstIndex());
     }
 
+    long lastIndex() {
+        return Math.max(log.lastIndex(), firstIndex() - 1);
+    }
+
     private boolean continuesTo(SnapshotMeta snapshot) {
         OptionalLong epoch = log.epochAt(snapshot.index());
         // Multi-Paxos can store a chosen entry again with another ballot.
@@ -77,7 +81,9 @@ public final class StoredHistory implements RecordedHistory {
                 .latest()
                 .map(stored -> stored.meta().index())
                 .orElse(0L);
-        if (isPaxos()) {
+        if (state.getRestored()) {
+            return lastIndex();
+        } else if (isPaxos()) {
             return UnknownFieldSet.parseFrom(state.getEngine()).getField(WATERMARK_FIELD).getVarintList().stream()
                     .reduce(committed, Math::max);
         }

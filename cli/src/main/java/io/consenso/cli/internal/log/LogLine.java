@@ -1,0 +1,60 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli.internal.log;
+
+import io.consenso.cli.internal.ShownBytes;
+import io.consenso.runtime.internal.commandlog.LoggedCommand;
+import io.consenso.runtime.internal.history.Moment;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** A command as text and as JSON. */
+public record LogLine(GroupLog log, LoggedCommand command) {
+    /** Returns whether the command contains this text, as it is stored or as it is shown. */
+    public boolean contains(String text) {
+        return command.payload().toUtf8().contains(text) || content().contains(text);
+    }
+
+    public String text(boolean namesGroup) {
+        return (namesGroup ? log.group() + "  " : "") + command.index() + "  " + Moment.format(command.timeMillis())
+                + "  " + (isCommitted() ? "" : "(unconfirmed) ") + content();
+    }
+
+    private boolean isCommitted() {
+        return command.index() <= log.committedIndex();
+    }
+
+    private String content() {
+        return (command.isUpdate() ? "update: " : "")
+                + kvText().orElseGet(() -> ShownBytes.of(command.payload()).text())
+                + command.decision()
+                        .map(value -> "  decision: " + ShownBytes.of(value).text())
+                        .orElse("")
+                + command.rejection().map(reason -> "  rejected: " + reason).orElse("");
+    }
+
+    private Optional<String> kvText() {
+        return log.isKv() ? KvText.of(command.payload()) : Optional.empty();
+    }
+
+    public Map<String, Object> json() {
+        ShownBytes payload = ShownBytes.of(command.payload());
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("group", log.group());
+        row.put("index", command.index());
+        row.put("time", Moment.format(command.timeMillis()));
+        row.put("session", command.session());
+        row.put("sequence", command.sequence());
+        row.put("confirmed", isCommitted());
+        row.put("encoding", payload.encoding());
+        row.put(command.isUpdate() ? "update" : "command", payload);
+        kvText().ifPresent(text -> row.put("text", text));
+        command.decision().map(ShownBytes::of).ifPresent(decision -> {
+            row.put("decisionEncoding", decision.encoding());
+            row.put("decision", decision);
+        });
+        command.rejection().ifPresent(reason -> row.put("rejection", reason));
+        return row;
+    }
+}

@@ -1,0 +1,176 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.paxos.Paxos;
+import io.consenso.raft.Raft;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.NettyTransport;
+import io.consenso.transport.netty.TlsOptions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("process")
+@Timeout(180)
+class LogCommandTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final Path directory;
+    private final PartitionedNodes nodes;
+
+    LogCommandTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        nodes = new PartitionedNodes(directory);
+        nodes.copies = 1;
+        nodes.options.servesClients(true).requestTimeout(LONG);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        nodes.close();
+    }
+
+    private NettyOptions.Builder network() {
+        return NettyOptions.builder(PeerId.of("a"), "a=" + nodes.address("a"));
+    }
+
+    private Node node(NettyOptions.Builder network) throws IOException {
+        return Node.start(NettyTransport.bind(network.build()), RocksStorage.at(directory.resolve("a")));
+    }
+
+    private Replica start(Node node, String... commands) throws IOException {
+        Replica replica = node.replica("g")
+                .engine(nodes.engine)
+                .stateMachine(new NoState())
+                .options(nodes.options.build())
+                .start();
+        Stream.of(commands)
+                .forEach(command -> replica.propose(Bytes.ofUtf8(command)).join());
+        return replica;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void printsAndFiltersTheSameWhileRunningAndStopped(boolean isPaxos) throws Exception {
+        nodes.engine = isPaxos ? Paxos.engine() : Raft.engine();
+        String all;
+        try (Node node = node(network())) {
+            Replica replica = start(node, "{\"seat\":\n12345678901234567890.10}", "{no json}");
+            Thread.sleep(20);
+            replica.propose(Bytes.of((byte) 0x1b, (byte) 'c', (byte) 0xff)).join();
+            all = nodes.run(0, "log @a --timeout=1m");
+        }
+        List<String[]> lines = all.lines().map(line -> line.split("  ", -1)).toList();
+        assertThat(lines)
+                .extracting(line -> line[2])
+                .containsExactly("{\"seat\":\\n12345678901234567890.10}", "{no json}", "\\x1bc\\xff");
+        String log = "log --data=DIR/a";
+        assertThat(nodes.run(0, log)).isEqualTo(all);
+        assertThat(nodes.run(0, log + " --json"))
+                .contains(
+                        "\"json\",\"command\":{\"seat\": 12345678901234567890.10}}",
+                        "\"text\",\"command\":\"{no json}\"",
+                        "\"base64\",\"command\":\"G2P/\"");
+        assertThat(nodes.run(0, log + " --grep=seat")).hasLineCount(1).contains("seat");
+        assertThat(nodes.run(0, log + " --since=" + lines.get(2)[1]))
+                .hasLineCount(1)
+                .contains("xff");
+        assertThat(nodes.run(0, log + " --since=" + lines.get(1)[0] + " --until=" + lines.get(1)[1]))
+                .hasLineCount(1)
+                .contains("no json");
+        assertThat(nodes.run(0, log + " --until=" + lines.get(0)[0])).hasLineCount(1);
+        assertThat(nodes.run(0, log + " --since=latest")).isEmpty();
+        assertThat(nodes.run(2, log + " --group=h")).contains("no group 'h', but [g]");
+    }
+
+    @Test
+    void followsUntilThePipeIsClosed() throws Exception {
+        try (Node node = node(network())) {
+            Replica replica = start(node, "first");
+            StringWriter output = new StringWriter();
+            PrintWriter pipe = new PrintWriter(output, true);
+            CompletableFuture<Integer> exit =
+                    CompletableFuture.supplyAsync(() -> Consenso.commandLine(Map.of("CONSENSO_AT", nodes.address("a")))
+                            .setOut(pipe)
+                            .execute("log", "-f", "--timeout=1m"));
+            PartitionedNodes.until(() -> output.toString().contains("first"));
+            replica.propose(Bytes.ofUtf8("second")).join();
+            PartitionedNodes.until(() -> output.toString().contains("second"));
+            pipe.close();
+            replica.propose(Bytes.ofUtf8("third")).join();
+            assertThat(exit.get()).isZero();
+            assertThat(output.toString()).hasLineCount(2);
+        }
+    }
+
+    @Test
+    void mergesPartitionsByTime() throws IOException {
+        // ARCHIVE1
+        nodes.found("a");
+        nodes.writeValues("a");
+        nodes.writeValues("a");
+        String all = nodes.run(0, "log @a --timeout=1m");
+        assertThat(all.lines().map(line -> line.split("  ", -1)[2])).hasSize(80).isSorted();
+        String one = all.substring(0, all.indexOf(' '));
+        assertThat(nodes.run(0, "log @a --group=" + one).lines().map(line -> one + "  " + line))
+                .containsExactlyElementsOf(
+                        all.lines().filter(line -> line.startsWith(one)).toList());
+        assertThat(nodes.run(2, "log @a --since=5")).contains("its own indexes");
+        // ARCHIVE2
+        nodes.stop("a");
+        assertThat(nodes.run(0, "log --data=DIR/a")).isEqualTo(all);
+    }
+
+    @Test
+    void withTlsOnlyAnAdministratorReads() throws Exception {
+        Path tls = directory.resolve("tls");
+        assertThat(new ProcessBuilder("../examples/certificates", tls.toString(), "a", "admin", "client")
+                        .start()
+                        .waitFor())
+                .isZero();
+        try (Node node = node(network().tls(TlsOptions.in(tls.resolve("a"))))) {
+            start(node, "secret");
+            assertThat(nodes.run(0, "log @a --timeout=1m --tls=DIR/tls/admin")).contains("secret");
+            assertThat(nodes.run(1, "log @a --timeout=1m --tls=DIR/tls/client --follow"))
+                    .contains("no certificate of an administrator")
+                    .doesNotContain("secret");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "log, name either",
+        "log DIR @a, name either",
+        "log DIR, is not an archive",
+        "log @a --history=1, needs an archive",
+        "log --data=DIR -f, needs a running group",
+        "log @a -f --until=3, use either",
+        "log @a --since=1m --until=2m, is later",
+        "log @a --since=soon, neither an index"
+    })
+    void refusesWrongOptions(String line, String message) {
+        assertThat(nodes.run(2, line)).hasLineCount(1).contains(message);
+    }
+}
