@@ -70,7 +70,7 @@ final class StateCommandsTest {
     private void startNodes(int count) throws IOException {
         while (peers.size() < count) {
             try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                var address = new InetSocketAddress("127.0.0.1", free.getLocalPort());
+                var address = new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
                 if (!peers.containsValue(address)) {
                     peers.put(PeerId.of(Character.toString('a' + peers.size())), address);
                 }
