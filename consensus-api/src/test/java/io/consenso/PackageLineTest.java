@@ -55,7 +55,7 @@ class PackageLineTest {
 
     private static final List<String> FEATURES = inRuntime(
             "bootstrap space leadership quiescence health version membership"
-                    + " clock divergence finality files history feed timer scan effects check migration snapshot repair restore commandlog remote");
+                    + " clock divergence finality files history feed timer scan effects check migration snapshot archive repair restore commandlog remote");
 
     private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica replay"))
             .flatMap(List::stream)

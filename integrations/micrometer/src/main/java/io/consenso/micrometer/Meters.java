@@ -185,7 +185,9 @@ final class Meters<T> {
             return Double.isNaN(read) ? 0 : read;
         };
         if (metric.kind() == Metric.Kind.GAUGE) {
-            boolean isAge = metric == Metric.CONSUMER_LAG || metric == Metric.FEED_OLDEST_SECONDS;
+            boolean isAge = metric == Metric.CONSUMER_LAG
+                    || metric == Metric.FEED_OLDEST_SECONDS
+                    || metric == Metric.ARCHIVE_LAG_SECONDS;
             gauge(metric.meter(), metric.description(), isAge ? Fold.MAX : Fold.SUM, value);
         } else {
             counter(metric.meter(), metric.description(), value);

@@ -104,6 +104,17 @@ public final class GroupClock {
                 : wallMillis + Math.max(Math.max(0, last.correction()), last.groupOffset() - offset);
     }
 
+    /** Returns a time that the group has reached even if the own clock has jumped, or empty before the first decision. */
+    public OptionalLong millisAtLeast() {
+        Decision last = decision;
+        if (last == null) {
+            return OptionalLong.empty();
+        }
+        long wallMillis = host.wallMillis();
+        long offset = AppliedPosition.offset(wallMillis, host.nanoTime());
+        return OptionalLong.of(wallMillis + Math.min(last.correction(), last.groupOffset() - offset));
+    }
+
     /** Returns the offset of the last decision, if there was one. */
     OptionalLong groupOffset() {
         Decision last = decision;

@@ -45,6 +45,8 @@ public final class HealthProblems {
         CONNECTION_REFUSED(Effect.WARNS, 30),
         SNAPSHOT_FAILS(Effect.WARNS, 3_600),
         PEER_MISSES_LOG(Effect.WARNS, 600),
+        ARCHIVE_STANDS_STILL(Effect.WARNS, 60),
+        ARCHIVE_GROWS(Effect.WARNS, 8 * 3_600),
         MINORITY_CAN_FOUND(Effect.WARNS, Integer.MAX_VALUE),
         FETCH_FAILS(Effect.EXPLAINS, 600),
         FOUNDING_WAITS(Effect.EXPLAINS, 30),

@@ -25,6 +25,7 @@ public final class NodeResources {
     private final ClientMemory clientMemory;
     private final OptionMemory optionMemory;
     private final FeedBudget feeds;
+    private final SharedArchives archives;
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
     private final AtomicInteger waitingLeaders = new AtomicInteger();
@@ -45,6 +46,7 @@ public final class NodeResources {
         this.budget = budget;
         clientMemory = new ClientMemory(budget);
         optionMemory = new OptionMemory(budget);
+        archives = new SharedArchives(host);
         feeds = FeedBudget.of(budget.bytesMax());
         snapshotBandwidth = snapshotBytesPerSecond.isPresent()
                 ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
@@ -77,6 +79,10 @@ public final class NodeResources {
 
     public OptionMemory optionMemory() {
         return optionMemory;
+    }
+
+    public SharedArchives archives() {
+        return archives;
     }
 
     public FeedBudget feeds() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.replica;
 
+import io.consenso.runtime.internal.archive.Archiver;
 import io.consenso.runtime.internal.bootstrap.Bootstrap;
 import io.consenso.runtime.internal.bootstrap.RemovalNotices;
 import io.consenso.runtime.internal.check.CheckRequests;
@@ -47,6 +48,7 @@ import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Creates the features of a replica, and plugs them into its core. The two lists in this class name them all. */
 final class Features {
@@ -72,6 +74,7 @@ final class Features {
     private final ReplicaLoop<?> loop;
     private final IntactSnapshots store;
     private final StateCheck check;
+    private Optional<Archiver> archiver = Optional.empty();
 
     /** Restores the newest snapshot between the two lists: the parts of the state take part, and tasks start from it. */
     Features(ReplicaLoop<?> loop, IntactSnapshots store, Optional<SnapshotStore.Stored> newest) throws IOException {
@@ -124,7 +127,9 @@ final class Features {
                     new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
             Pacing pacing = new Pacing(loop, members::isRequested);
             tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
-            loop.register(tasks(versions, oldest, pacing));
+            archiver = Archiver.of(loop, snapshots, guard, clocks.clock());
+            loop.register(Stream.concat(tasks(versions, oldest, pacing).stream(), archiver.stream())
+                    .toList());
             check.repeatDisputed();
         } catch (Throwable t) {
             // The restored sessions use the memory budget, and a state in files is open.
@@ -172,11 +177,17 @@ final class Features {
                 digests);
     }
 
+    /** Returns the last task, which only a replica with an archive has. */
+    Optional<Archiver> archiver() {
+        return archiver;
+    }
+
     /** Ends the apply lane, and closes what belongs to the state. */
     void closeState() {
         loop.apply().beginClose();
         check.close();
         loop.apply().close(() -> store.live().ifPresent(LiveDirectory::close));
         effects.feed().ifPresent(Feed::close);
+        archiver.ifPresent(Archiver::close);
     }
 }

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.ForeignText;
 import io.consenso.Health;
+import io.consenso.runtime.internal.archive.Archiver;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Storage;
 import java.util.Optional;
@@ -56,7 +57,9 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     private Optional<String> ofFeatures() {
         return joined(
                 joined(parts.features.clocks.advice().text(), parts.features.migrations.advice()),
-                parts.features.effects.consumers().advice());
+                joined(
+                        parts.features.effects.consumers().advice(),
+                        parts.features.archiver().flatMap(Archiver::advice)));
     }
 
     private static Optional<String> joined(Optional<String> first, Optional<String> second) {

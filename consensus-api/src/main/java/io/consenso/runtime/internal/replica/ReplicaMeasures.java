@@ -50,7 +50,8 @@ final class ReplicaMeasures extends ReplicaFigures {
                 parts.features.effects.feed().map(Feed::bytes).orElse(0L).doubleValue();
             case FEED_OLDEST_SECONDS ->
                 parts.features.effects.feed().map(Feed::oldestAgeMillis).orElse(0L) / 1e3;
-            default -> Double.NaN;
+            default ->
+                parts.features.archiver().map(archiver -> archiver.read(metric)).orElse(Double.NaN);
         };
     }
 

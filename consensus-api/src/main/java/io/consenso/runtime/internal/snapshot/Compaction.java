@@ -44,8 +44,17 @@ final class Compaction {
     private final LongSupplier commitIndex;
     private @Nullable Taken asked;
 
+    /** The entries after this one stay for the archive. It is the maximum if there is none. */
+    private volatile long archivedIndex = Long.MAX_VALUE;
+
+    /** The entries up to this one exceed the limit of the archive's backlog, and go anyway. */
+    private long backlogFrom;
+
+    /** The entries up to this one stay only for the archive, or 0. */
+    private long deferredTo;
+
     /** A snapshot that this replica has taken, with the arguments for its retention that were known then. */
-    record Taken(SnapshotMeta meta, LogRetention kept, long bytesMax, long servedIndex) {
+    record Taken(SnapshotMeta meta, LogRetention kept, long bytesMax, long servedIndex, long backlogFrom) {
         long compactTo(long replicatedIndex) {
             return kept.compactTo(bytesMax, servedIndex, replicatedIndex);
         }
@@ -66,7 +75,33 @@ final class Compaction {
         long stateBytes = snapshots.store().latest().map(Stored::length).orElse(0L);
         LongSupplier availableBytes = () -> context.storage().stateDisk().availableBytes();
         long bytesMax = kept.bytesMax(context.implied().hasDefaultTrailing(), stateBytes, availableBytes);
-        return new Taken(meta, kept, bytesMax, snapshots.server().servedIndex(kept.servedFrom()));
+        long beforeBacklog = archivedIndex == Long.MAX_VALUE
+                ? 0
+                : kept.beforeBacklog(
+                        availableBytes.getAsLong(), context.node().archives().users());
+        return new Taken(meta, kept, bytesMax, snapshots.server().servedIndex(kept.servedFrom()), beforeBacklog);
+    }
+
+    /** Keeps the entries after this one for the archive, and drops those that have only waited for it. */
+    void archived(Engine<?> engine, long index) {
+        archivedIndex = index;
+        if (waitsForArchive()) {
+            long wanted = deferredTo;
+            deferredTo = 0;
+            compactLater(engine, wanted);
+        }
+    }
+
+    boolean waitsForArchive() {
+        return deferredTo > log.floor().index();
+    }
+
+    private void compact(Engine<?> engine, SnapshotMeta meta, long wanted) {
+        long allowed = Math.max(archivedIndex, backlogFrom);
+        if (wanted > allowed) {
+            deferredTo = Math.max(deferredTo, wanted);
+        }
+        engine.snapshotTaken(meta, Math.min(wanted, allowed));
     }
 
     void snapshotTaken(Engine<?> engine, Progress progress, Taken taken) {
@@ -79,8 +114,9 @@ final class Compaction {
                     LogNeed.newBuilder().setSnapshotIndex(taken.meta().index());
             progress.leader().ifPresent(leader -> send(leader, question));
         }
+        backlogFrom = taken.backlogFrom();
         // The advice for an early snapshot may be minutes old.
-        engine.snapshotTaken(taken.meta(), taken.kept().isEarly() ? Math.min(index, unneeded(engine)) : index);
+        compact(engine, taken.meta(), taken.kept().isEarly() ? Math.min(index, unneeded(engine)) : index);
     }
 
     /** Handles a question or an answer. */
@@ -119,7 +155,7 @@ final class Compaction {
                 .latest()
                 .map(Stored::meta)
                 .filter(meta -> meta.index() <= reached())
-                .ifPresent(meta -> engine.snapshotTaken(meta, Math.min(compactTo, meta.index())));
+                .ifPresent(meta -> compact(engine, meta, Math.min(compactTo, meta.index())));
     }
 
     private long unneeded(Engine<?> engine) {

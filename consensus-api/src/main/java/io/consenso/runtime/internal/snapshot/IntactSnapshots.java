@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.files.DirectorySnapshot;
 import io.consenso.runtime.internal.files.DirectoryStore;
 import io.consenso.runtime.internal.files.ListedFile;
 import io.consenso.runtime.internal.files.LiveDirectory;
+import io.consenso.runtime.internal.files.PinnedSnapshot;
 import io.consenso.runtime.internal.files.StateFiles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
@@ -111,6 +112,11 @@ public final class IntactSnapshots implements SnapshotStore {
 
     private Optional<DirectorySnapshot> directory(Stored snapshot) {
         return directories.flatMap(known -> known.find(snapshot));
+    }
+
+    /** Keeps the newest snapshot readable until the result is closed. */
+    public PinnedSnapshot pin(Stored snapshot) throws IOException {
+        return new PinnedSnapshot(this, directories, snapshot);
     }
 
     /** Deletes the files of older snapshots in a later task of the lane that writes snapshots. */

@@ -50,6 +50,12 @@ record LogRetention(ReplicaOptions options, LogLengths lengths, long trailingFro
         return Math.min(Math.min(trailingFrom, servedIndex), bytesMax == 0 ? Long.MAX_VALUE : forMembers);
     }
 
+    /** Returns the last entry that goes even if the archive lacks it. The groups share a quarter of the free space. */
+    long beforeBacklog(long availableBytes, int groups) {
+        long share = Math.max(0, availableBytes) / 4 / Math.max(1, groups);
+        return lengths.indexBefore(Math.min(share, options.archiveBacklogBytesMax()));
+    }
+
     /** Returns false if the application has chosen how much log stays, or has asked for rarer snapshots. */
     static boolean acceptsAdvice(ReplicaOptions options, boolean hasDefaultTrailing) {
         return hasDefaultTrailing

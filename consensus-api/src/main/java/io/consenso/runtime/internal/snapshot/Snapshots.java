@@ -219,6 +219,16 @@ public final class Snapshots {
         }
     }
 
+    /** Keeps the log after this entry for the archive, within the limit of its backlog. Loop lane, or before the start. */
+    public void setArchivedIndex(long index) {
+        compaction.archived(loop.engine(), index);
+    }
+
+    /** Returns whether some entries stay only because the archive may lack them. Loop lane. */
+    public boolean waitsForArchive() {
+        return compaction.waitsForArchive();
+    }
+
     /** Writes a captured state, and then lets the engine compact the log. */
     void write(
             SnapshotMeta meta,

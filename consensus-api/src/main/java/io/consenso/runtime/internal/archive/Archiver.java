@@ -1,0 +1,282 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.archive;
+
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Ready;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.MetricSource;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.clock.GroupClock;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.history.LogPoint;
+import io.consenso.runtime.internal.node.HealthProblems;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.node.SharedArchives;
+import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Starts the steps of the {@link LogCopier} and the {@link SnapshotCopier} on the workers of the node, and takes their
+ * results. It sends no frame, so its group may sleep meanwhile. Loop lane only, unless a method says otherwise.
+ */
+public final class Archiver extends LoopTask implements MetricSource {
+    private static final Logger LOG = ForeignText.logger(Archiver.class);
+    private static final long FLUSH_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
+    /** In this time, the members compare their digests several times. */
+    private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final ReplicaContext context;
+    private final Host host;
+    private final Snapshots snapshots;
+    private final DivergenceGuard guard;
+    private final GroupClock clock;
+    private final SharedArchives.Shared shared;
+    private final LogSchedule schedule;
+    private final ArchiveHealth health;
+    private final Job logJob;
+    private final Job snapshotJob;
+    private final long batchBytes;
+    private volatile @Nullable Copiers copiers;
+    private LogCopier.Result copied = new LogCopier.Result(LogPoint.ZERO, 0);
+    private long logBytes;
+    private long logBytesAtRound;
+    private long trustedAfter;
+    private long snapshotAtNanos = NEVER;
+    private volatile long stoppedAtNanos = NEVER;
+    private volatile boolean isFlushed;
+    private volatile boolean isClosed;
+
+    private record Copiers(LogCopier log, SnapshotCopier snapshots) {}
+
+    private Archiver(ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard, GroupClock clock) {
+        super(loop);
+        this.snapshots = snapshots;
+        this.guard = guard;
+        this.clock = clock;
+        context = loop.context();
+        host = context.node().host();
+        batchBytes = LogCopier.batchBytes(context);
+        schedule = new LogSchedule(context.options().archiveInterval(), host.nanoTime());
+        health = new ArchiveHealth(context);
+        snapshots.setArchivedIndex(0);
+        shared = context.node().archives().acquire(context.options());
+        logJob = new Job(this, host, shared.logs, Duration.ofSeconds(4), this::failed);
+        snapshotJob = new Job(this, host, shared.snapshots, Duration.ofSeconds(16), this::failed);
+    }
+
+    /** Returns empty for a witness, and if the options have no archive. The result must be closed. */
+    public static Optional<Archiver> of(
+            ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard, GroupClock clock) {
+        ReplicaOptions options = loop.context().options();
+        boolean isWanted =
+                options.archive().isPresent() || options.archiveStore().isPresent();
+        return isWanted && loop.setup().kind().hasState()
+                ? Optional.of(new Archiver(loop, snapshots, guard, clock))
+                : Optional.empty();
+    }
+
+    @Override
+    protected State state() {
+        return State.WATCHING;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return copiers == null ? NEVER : Math.min(roundAt(), snapshotJob.beginsAt(snapshotAtNanos));
+    }
+
+    private long roundAt() {
+        return logJob.beginsAt(schedule.dueAt(logBytes - logBytesAtRound >= batchBytes, snapshots.waitsForArchive()));
+    }
+
+    @Override
+    protected void beforeMessages(Ready<?> ready, long nowNanos) {
+        logBytes += Entry.sizeOf(ready.persist().entries());
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        // Not the applied index: a fetched snapshot moves that past entries that were never committed.
+        schedule.observe(loop.isLeader(), progress.commitIndex(), nowNanos);
+        if (!guard.isUndisputed() || guard.isOverruled()) {
+            trustedAfter = Math.max(trustedAfter, progress.commitIndex());
+        }
+        if (copiers == null) {
+            ArchiveTarget.of(loop, shared.store, clock).ifPresent(this::begin);
+        }
+        Copiers known = copiers;
+        if (known != null && nowNanos >= roundAt()) {
+            LogCopier.Round round = schedule.begin(idleAtMillis(), nowNanos);
+            LogCopier.Result before = copied;
+            logBytesAtRound = logBytes;
+            logJob.run(() -> isClosed ? before : known.log().run(round), result -> onRound(known, result));
+        }
+        if (known != null && nowNanos >= snapshotJob.beginsAt(snapshotAtNanos)) {
+            SnapshotCopier.Facts facts = facts();
+            snapshotJob.run(() -> known.snapshots().step(facts), this::onSnapshotStep);
+        }
+    }
+
+    private void begin(ArchiveTarget target) {
+        copiers = new Copiers(
+                new LogCopier(target, loop.log().tail(), snapshots.store()),
+                new SnapshotCopier(target, snapshots.store(), health));
+        // A restored snapshot belongs to the previous history.
+        long restored = context.identity().backupIndex();
+        trustedAfter = Math.max(trustedAfter, restored);
+        if (restored > 0
+                && loop.isLeader()
+                && snapshots.demand().covering(restored + 1).isEmpty()) {
+            snapshots.demand().take();
+        }
+    }
+
+    /** Returns a time after which all further entries will be stamped, if this replica knows one. */
+    private OptionalLong idleAtMillis() {
+        boolean isSettled = loop.isLeader()
+                && loop.log().tail().lastIndex() == loop.progress().commitIndex();
+        OptionalLong now = clock.millisAtLeast();
+        return isSettled && now.isPresent() ? OptionalLong.of(now.getAsLong() - 1) : OptionalLong.empty();
+    }
+
+    private SnapshotCopier.Facts facts() {
+        return new SnapshotCopier.Facts(copied, logBytes, trustedAfter, schedule.isWriter(host.nanoTime()));
+    }
+
+    private void onRound(Copiers known, LogCopier.Result result) {
+        long now = host.nanoTime();
+        copied = result;
+        snapshots.setArchivedIndex(result.end().index());
+        if (schedule.reached(result.end().index(), now)
+                && loop.progress().leader().isPresent()) {
+            String text = "copies entries that the leader has not archived. If this goes on, give all members the same"
+                    + " archive, in a place that they share";
+            context.problems().report(HealthProblems.Kind.ARCHIVE_STANDS_STILL, text);
+            warn(text);
+        }
+        if (snapshotAtNanos == NEVER && known.snapshots().isDue(facts())) {
+            snapshotAtNanos = now;
+        }
+    }
+
+    private void onSnapshotStep(SnapshotCopier.Next next) {
+        long now = host.nanoTime();
+        if (next == SnapshotCopier.Next.AFTER_LOCAL_SNAPSHOT && loop.apply().appliedIndex() > trustedAfter) {
+            snapshots.demand().take();
+        }
+        snapshotAtNanos = switch (next) {
+            case AT_ONCE -> now;
+            case AFTER_COMPARISON -> loop.progress().membership().voters().size() == 1 ? now : now + PAUSE_NANOS;
+            case AFTER_PAUSE, AFTER_LOCAL_SNAPSHOT -> now + PAUSE_NANOS;
+            case WHEN_DUE -> NEVER;
+        };
+    }
+
+    private void failed() {
+        schedule.failed();
+        health.failures.incrementAndGet();
+        failure().ifPresent(this::warn);
+    }
+
+    private void warn(String text) {
+        if (shared.mayWarn(host.nanoTime())) {
+            LOG.warn("{}: {}", context.name(), text);
+        }
+    }
+
+    private Optional<String> failure() {
+        return logJob.failure()
+                .map(cause -> "cannot archive the log (" + cause)
+                .or(() -> snapshotJob.failure().map(cause -> "cannot archive a snapshot (" + cause))
+                .map(text -> text + "). Check the location, the permissions and the space of the archive");
+    }
+
+    /** Returns whether this replica has dropped entries that it should have copied. */
+    private boolean hasDroppedBacklog() {
+        long floor = loop.log().tail().floor().index();
+        return schedule.owes() && schedule.archived() > 0 && schedule.archived() < floor;
+    }
+
+    /** Returns what an operator should know. Any thread. */
+    public Optional<String> advice() {
+        long now = host.nanoTime();
+        List<String> texts = new ArrayList<>();
+        if (schedule.isLate(now)) {
+            long seconds = Duration.ofNanos(schedule.lagNanos(now)).toSeconds();
+            texts.add(
+                    copiers == null
+                            ? "archives nothing until the group has version 3 of the library"
+                            : "the archive is " + seconds + " s behind");
+        }
+        failure().ifPresent(texts::add);
+        if (hasDroppedBacklog()) {
+            texts.add("the log is compacted, so the archive may get a gap after entry " + schedule.archived());
+        }
+        health.gap().ifPresent(texts::add);
+        return texts.stream().reduce((first, second) -> first + "; " + second);
+    }
+
+    /** Returns a figure of the archive. Any thread. */
+    @Override
+    public double read(Metric metric) {
+        return switch (metric) {
+            case ARCHIVE_INDEX -> (double) schedule.archived();
+            case ARCHIVE_LAG_SECONDS -> schedule.lagNanos(host.nanoTime()) / 1e9;
+            case ARCHIVE_INCOMPLETE -> health.needsSnapshot() || hasDroppedBacklog() ? 1 : 0;
+            case ARCHIVE_GAPS -> health.gaps.doubleValue();
+            case ARCHIVE_FAILURES -> health.failures.doubleValue();
+            default -> Double.NaN;
+        };
+    }
+
+    /** Begins to copy the rest. After a halt, that includes the command which has caused it. */
+    @Override
+    protected void onStop(ConsensusException.Halted reason) {
+        stoppedAtNanos = host.nanoTime();
+        Copiers known = copiers;
+        if (known != null && (schedule.owes() || loop.isLeader())) {
+            var round = new LogCopier.Round(true, schedule.owedTo(), idleAtMillis());
+            logJob.run(() -> flush(known.log(), round), any -> {});
+        }
+    }
+
+    private boolean flush(LogCopier log, LogCopier.Round round) throws IOException {
+        while (!isClosed && !isFlushed) {
+            isFlushed = log.run(round).end().index() >= round.copyTo();
+        }
+        return isFlushed;
+    }
+
+    /** Waits for the last steps. The limit counts from the stop, so the groups of a node wait together. Closing thread. */
+    public void close() {
+        if (stoppedAtNanos != NEVER) {
+            long leftNanos = Math.max(0, stoppedAtNanos + FLUSH_NANOS_MAX - host.nanoTime());
+            host.awaitUninterruptibly(CompletableFuture.allOf(logJob.ended(), snapshotJob.ended()), leftNanos);
+        }
+        isClosed = true;
+        Copiers known = copiers;
+        if (known != null) {
+            known.snapshots().close();
+            if (schedule.owes() && !isFlushed) {
+                warn("stops before its last entries are archived; another member or the next start copies them");
+            }
+        }
+        context.node().archives().release(shared);
+    }
+}

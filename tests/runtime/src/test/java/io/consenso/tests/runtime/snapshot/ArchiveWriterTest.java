@@ -1,0 +1,369 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.runtime.Backup;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.ArchivedHistory;
+import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.history.RestorableRange;
+import io.consenso.runtime.internal.history.Verification;
+import io.consenso.spi.ArchiveStore;
+import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.testkit.archive.MemoryArchiveStore.Fault;
+import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.tests.runtime.fixture.ReplicaTest;
+import io.consenso.tests.runtime.fixture.Warnings;
+import io.consenso.tests.runtime.partitions.PartitionedCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what a running group copies to its archive. */
+class ArchiveWriterTest extends ReplicaTest {
+    private final MemoryArchiveStore store = new MemoryArchiveStore();
+    private final Warnings warnings = new Warnings();
+
+    ArchiveWriterTest() {
+        options.archive(store).trailingEntries(0);
+    }
+
+    @AfterEach
+    void closeWarnings() {
+        warnings.close();
+    }
+
+    private List<RestorableRange> ranges() throws IOException {
+        return Verification.of(history()).ranges();
+    }
+
+    private ArchivedHistory history() throws IOException {
+        return new Archive(store).history(GROUP, Optional.empty(), Moment.LATEST);
+    }
+
+    /** Checks that the archive has no gap up to the end of the log, and returns where it begins. */
+    private long assertComplete(PeerId peer) throws IOException {
+        assertThat(Verification.of(history()).problems()).isEmpty();
+        assertThat(ranges())
+                .map(range -> range.last().index())
+                .containsExactly(cluster.status(peer).commitIndex());
+        return ranges().get(0).first().index();
+    }
+
+    private double metric(PeerId peer, Metric metric) {
+        return ReplicaFigures.of(replica(peer)).read(metric);
+    }
+
+    private String advice(PeerId peer) {
+        return replica(peer).advice().orElse("");
+    }
+
+    private void writeAndCompact(PeerId leader) {
+        proposeMany(leader, 30, "x".repeat(100));
+        run(200);
+        cluster.peers().stream().filter(peer -> node(peer).isUp()).forEach(this::checkpoint);
+        run(100);
+    }
+
+    private PeerId startArchived() {
+        PeerId leader = start(3);
+        propose(leader, "first");
+        run(2_000);
+        return leader;
+    }
+
+    private void close(PeerId peer) {
+        cluster.await(
+                cluster.call(peer, replica -> {
+                    replica.close();
+                    return CompletableFuture.completedFuture(true);
+                }),
+                Duration.ofSeconds(3));
+    }
+
+    @Test
+    void aNewGroupArchivesItsLogWithoutASnapshotOrAWarning() throws IOException {
+        PeerId leader = startArchived();
+        assertThat(assertComplete(leader)).isZero();
+        run(120_000);
+        assertThat(store.keys("/snapshots/")).isEmpty();
+        assertThat(cluster.peers()).allMatch(peer -> advice(peer).isEmpty());
+        assertThat(warnings.take()).isEmpty();
+    }
+
+    @Test
+    void allMembersKeepTheBacklogSoAFailOverLeavesNoGap() throws IOException {
+        PeerId old = startArchived();
+        store.setFailing(true);
+        writeAndCompact(old);
+        run(40_000);
+        assertThat(advice(old)).contains("s behind", "unreachable");
+        assertThat(metric(old, Metric.ARCHIVE_LAG_SECONDS)).isBetween(40.0, 42.0);
+        assertThat(replica(old).health().isReady()).isTrue();
+
+        cluster.crash(old);
+        store.setFailing(false);
+        propose(others(old).get(0), "later");
+        run(20_000);
+        PeerId leader = cluster.awaitLeader(SOON);
+        assertThat(assertComplete(leader)).isZero();
+        assertThat(others(old)).allMatch(peer -> advice(peer).isEmpty());
+    }
+
+    @Test
+    void theBacklogIsDroppedOnceItIsArchived() {
+        PeerId leader = startArchived();
+        store.setFailing(true);
+        writeAndCompact(leader);
+        long snapshot = cluster.status(leader).snapshotIndex();
+        assertThat(cluster.peers()).allMatch(peer -> log(peer).floor().index() < snapshot);
+        store.setFailing(false);
+        run(3_000);
+        assertThat(cluster.peers()).allMatch(peer -> log(peer).floor().index() == snapshot);
+    }
+
+    @Test
+    void beyondTheLimitAGapIsReportedAndEndedByASnapshot() throws IOException {
+        options.archiveBacklogBytesMax(1_000);
+        PeerId leader = startArchived();
+        store.setFailing(true);
+        writeAndCompact(leader);
+        assertThat(cluster.peers())
+                .allMatch(peer -> log(peer).lastIndex() - log(peer).floor().index() < 10);
+        assertThat(advice(leader)).contains("may get a gap");
+        assertThat(metric(leader, Metric.ARCHIVE_INCOMPLETE)).isOne();
+
+        store.setFailing(false);
+        propose(leader, "later");
+        run(40_000);
+        assertThat(ranges()).hasSize(2);
+        assertThat(ranges().get(1).last().index()).isEqualTo(log(leader).lastIndex());
+        assertThat(metric(leader, Metric.ARCHIVE_GAPS)).isOne();
+        assertThat(warnings.take()).singleElement().asString().contains("has a gap after entry");
+        assertThat(advice(leader)).isEmpty();
+    }
+
+    @Test
+    void aFollowerFillsInWhatALeaderHasGotBySnapshot() throws IOException {
+        prepare(3, 1);
+        PeerId forgetful = cluster.peer(1);
+        PeerId late = cluster.peer(2);
+        cluster.options(peer -> options.archiveBacklogBytesMax(peer.equals(forgetful) ? 1 : 1 << 20)
+                        .build())
+                .start();
+        lead(forgetful);
+        run(2_000);
+        store.setFailing(true);
+        cluster.crash(late);
+        writeAndCompact(forgetful);
+        restart(late);
+        cluster.awaitConverged(SOON);
+        assertThat(hooks(late).restores).isPositive();
+        lead(late);
+        store.setFailing(false);
+        propose(late, "later");
+        run(40_000);
+        assertThat(assertComplete(late)).isZero();
+    }
+
+    private void lead(PeerId peer) {
+        PeerId leader = cluster.awaitLeader(SOON);
+        run(1_000);
+        if (!leader.equals(peer)) {
+            cluster.await(cluster.transferLeadership(leader, peer), SOON);
+        }
+    }
+
+    @Test
+    void aFollowerStandsInForALeaderWithoutTheOption() throws IOException {
+        prepare(3, 1);
+        PeerId leader = cluster.peer(1);
+        cluster.options(peer -> peer.equals(leader) ? ReplicaOptions.defaults() : options.build())
+                .witnesses(cluster.peer(3))
+                .start();
+        lead(leader);
+        propose(leader, "first");
+        run(35_000);
+        assertThat(assertComplete(leader)).isZero();
+        assertThat(advice(cluster.peer(2))).contains("the leader has not archived");
+        assertThat(advice(cluster.peer(3))).isEmpty();
+    }
+
+    @Test
+    void anExistingGroupBeginsWithASnapshot() throws IOException {
+        prepare(3, 1);
+        cluster.options(ReplicaOptions.builder().trailingEntries(5).build()).start();
+        writeAndCompact(cluster.awaitLeader(SOON));
+        propose(cluster.peer(1), "makes the compaction durable");
+        run(200);
+        cluster.options(options.build());
+        cluster.peers().forEach(cluster::crash);
+        cluster.peers().forEach(this::restart);
+        PeerId leader = cluster.awaitLeader(SOON);
+        propose(leader, "later");
+        run(40_000);
+        assertThat(assertComplete(leader)).isPositive();
+        assertThat(warnings.take()).isEmpty();
+    }
+
+    @Test
+    void anEmptiedArchiveIsFilledAgain() throws IOException {
+        PeerId leader = startArchived();
+        writeAndCompact(leader);
+        run(20_000);
+        store.objects().clear();
+        run(20_000);
+        assertThat(assertComplete(leader)).isPositive();
+        assertThat(warnings.take()).anyMatch(line -> line.contains("has lost its objects"));
+    }
+
+    @Test
+    void aRestoredGroupBeginsAHistoryOfItsOwn() throws IOException {
+        long end = log(startArchived()).lastIndex();
+        prepare(1, 2);
+        cluster.storage((node, storage) -> {
+            try {
+                Backup.restoreArchive(store, "latest", "", storage, GROUP, node.peer());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return storage;
+        });
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        assertThat(propose(leader, "second")).isEqualTo(2);
+        run(2_000);
+        Archive archive = new Archive(store);
+        assertThat(archive.histories(GROUP)).hasSize(2);
+        var report = Verification.of(
+                archive.history(GROUP, replica(leader).identity().orElseThrow()));
+        assertThat(report.problems()).isEmpty();
+        assertThat(report.ranges().get(0).first().index()).isGreaterThan(end);
+        assertThat(report.ranges().get(0).last().index()).isEqualTo(log(leader).lastIndex());
+    }
+
+    @Test
+    void aSleepingGroupIsArchivedAndStaysAsleep() throws IOException {
+        options.sleepAfter(Duration.ofSeconds(1)).archiveInterval(Duration.ofSeconds(5));
+        PeerId leader = startArchived();
+        AtomicInteger frames = new AtomicInteger();
+        simulation.network().filter((from, to, group, frame) -> {
+            frames.incrementAndGet();
+            return Verdict.DELIVER;
+        });
+        run(600_000);
+        assertThat(frames).hasValue(0);
+        assertThat(store.calls()).isLessThan(80);
+        assertComplete(leader);
+        assertThat(history().completeUntilMillis() - history().end().timeMillis())
+                .isBetween(500_000L, 602_000L);
+    }
+
+    @Test
+    void aCloseCopiesTheRest() throws IOException {
+        options.archiveInterval(Duration.ofHours(1));
+        for (int size : List.of(1, 3)) {
+            store.objects().clear();
+            PeerId leader = start(size);
+            proposeMany(leader, 10, "c");
+            long end = cluster.status(leader).commitIndex();
+            assertThat(store.objects()).isEmpty();
+            close(leader);
+            assertThat(ranges().get(0).last().index()).isGreaterThanOrEqualTo(end);
+        }
+    }
+
+    @Test
+    void aStoreThatHangsStopsNeitherCommandsNorTheClose() {
+        PeerId leader = start(1);
+        store.setFaults((call, key) -> {
+            node(leader).takes(Duration.ofDays(100));
+            return Fault.FAIL;
+        });
+        run(40_000);
+        writeAndCompact(leader);
+        assertThat(advice(leader)).contains("s behind");
+        close(leader);
+        assertThat(warnings.take()).anyMatch(line -> line.contains("before its last entries are archived"));
+    }
+
+    @Test
+    void theSnapshotOfALeaderThatDiffersIsNotArchived() throws IOException {
+        PeerId leader = start(2);
+        cluster.options(options.haltOnDivergence(true).build());
+        cluster.peers().forEach(cluster::crash);
+        cluster.peers().forEach(this::restart);
+        lead(leader);
+        run(2_000);
+        hooks(leader).reply = reply -> Bytes.ofLong(-1);
+        propose(leader, "differs");
+        checkpoint(leader);
+        run(30_000);
+        assertThat(store.keys("/snapshots/")).isEmpty();
+        assertComplete(leader);
+    }
+
+    @Test
+    void notEachSnapshotIsArchivedAndOldOnesExpire() throws IOException {
+        options.archiveRetention(Duration.ofMinutes(8));
+        PeerId leader = startArchived();
+        for (int i = 0; i < 50; i++) {
+            propose(leader, "c" + i);
+            checkpoint(leader);
+            run(20_000);
+        }
+        assertThat(assertComplete(leader)).isPositive();
+        assertThat(store.keys("/snapshots/")).hasSizeBetween(8, 18);
+        RestorableRange kept = ranges().get(0);
+        assertThat(Duration.ofMillis(kept.last().timeMillis() - kept.first().timeMillis()))
+                .isBetween(Duration.ofMinutes(8), Duration.ofMinutes(12));
+        assertThat(warnings.take()).isEmpty();
+    }
+
+    @Test
+    void anInvalidLocationFailsTheStart() {
+        options.archive("nowhere://user:secret@host");
+        prepare(1, 1);
+        cluster.start();
+        run(100);
+        assertThat(cluster.halted().get(cluster.peer(1)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    @Tag("slow")
+    void partitionsAreArchivedWithoutTheirDirectory(@TempDir Path directory) throws IOException {
+        try (var nodes = new PartitionedCluster(1, engine(), 32);
+                ArchiveStore opened = ArchiveStore.open(directory.toString())) {
+            nodes.options.archive(directory.toString());
+            nodes.found(1, 2, 3);
+            nodes.await(nodes.member(1).add(7));
+            nodes.run(30_000);
+            Archive archive = new Archive(opened);
+            assertThat(archive.groups()).hasSize(32);
+            for (String group : archive.groups()) {
+                long end = archive.histories(group).get(0).end().index();
+                assertThat(nodes.replicasOf(group))
+                        .hasSize(3)
+                        .allMatch(replica -> replica.status().commitIndex() == end
+                                && replica.advice().isEmpty());
+            }
+        }
+    }
+}
