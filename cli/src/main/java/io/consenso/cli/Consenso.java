@@ -4,6 +4,9 @@ package io.consenso.cli;
 
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +77,12 @@ public final class Consenso {
     public static void main(String[] args) {
         // A logback.xml in this jar would compete with that of a program that calls execute.
         System.getProperties().putIfAbsent("logback.configurationFile", "logback-consenso.xml");
-        System.exit(Arguments.execute(commandLine(System.getenv()), args.length == 0 ? new String[] {"--help"} : args));
+        CommandLine line = commandLine(System.getenv());
+        if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
+            // Many containers have no locale. Commands and rows would lose their other characters.
+            line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+        }
+        System.exit(Arguments.execute(line, args.length == 0 ? new String[] {"--help"} : args));
     }
 
     /**

@@ -118,6 +118,7 @@ final class LogCommand extends PrintingCommand {
         refuseIf(
                 sources > 1 || (sources == 0 && addresses == null),
                 "name either an archive, --data=DIR or --at=HOST:PORT");
+        refuseIf(grep != null && grep.indexOf(0xFFFD) >= 0, "this locale cannot read --grep; set LC_ALL=C.UTF-8");
         refuseIf(history != null && archive == null, "--history needs an archive");
         refuseIf(follows && data != null, "--follow needs a running group or an archive");
         refuseIf(follows && !until.equals(Moment.LATEST), "use either --follow or --until");

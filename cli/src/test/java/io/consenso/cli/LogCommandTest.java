@@ -17,8 +17,10 @@ import io.consenso.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -127,7 +129,7 @@ class LogCommandTest {
 
     @Test
     void mergesPartitionsByTime() throws IOException {
-        // ARCHIVE1
+        nodes.options.archive(directory.resolve("archive").toString());
         nodes.found("a");
         nodes.writeValues("a");
         nodes.writeValues("a");
@@ -138,9 +140,68 @@ class LogCommandTest {
                 .containsExactlyElementsOf(
                         all.lines().filter(line -> line.startsWith(one)).toList());
         assertThat(nodes.run(2, "log @a --since=5")).contains("its own indexes");
-        // ARCHIVE2
+        assertThat(nodes.await(0, "log DIR/archive", all)).isEqualTo(all);
         nodes.stop("a");
         assertThat(nodes.run(0, "log --data=DIR/a")).isEqualTo(all);
+    }
+
+    @Test
+    void readsBothHistoriesOfAnArchiveAndContinuesAfterDamage() throws IOException {
+        nodes.options.archive(directory.resolve("archive").toString()).archiveInterval(Duration.ofMillis(50));
+        String old;
+        try (Node node = node(network())) {
+            Replica replica = start(node);
+            for (String command : List.of("first", "second", "third")) {
+                replica.propose(Bytes.ofUtf8(command)).join();
+                nodes.await(0, "log DIR/archive", command);
+            }
+            old = "log DIR/archive --history=" + replica.identity().orElseThrow();
+        }
+        nodes.wipe("a");
+        nodes.run(0, "restore DIR/archive --data=DIR/a --id=a");
+        assertThat(nodes.run(0, "log --data=DIR/a")).doesNotContain("unconfirmed");
+        try (Node node = node(network())) {
+            start(node, "fourth");
+            assertThat(nodes.await(0, "log DIR/archive", "fourth"))
+                    .contains("--history selects another", "the log begins")
+                    .doesNotContain("third");
+            assertThat(nodes.run(0, "log @a")).contains("fourth");
+        }
+        assertThat(nodes.run(0, old)).hasLineCount(3);
+
+        Path segment =
+                segmentWith(Long.parseLong(nodes.run(0, old + " --grep=second").split(" ", -1)[0]));
+        Files.write(segment, new byte[100]);
+        assertThat(nodes.run(1, old)).containsSubsequence("first", "cannot read", "are missing", "third");
+        Files.delete(segment);
+        assertThat(nodes.run(1, old)).containsSubsequence("first", "are missing", "third");
+    }
+
+    private Path segmentWith(long index) throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve("archive"))) {
+            return files.filter(file -> file.toString().matches(".*/log/.*/[0-9]+-[0-9]+-[0-9]+"))
+                    .filter(file -> Long.parseLong(file.getFileName().toString().split("-", -1)[0]) >= index)
+                    .min(Comparator.comparing(Path::getFileName))
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void printsUtf8WithoutALocale() throws Exception {
+        try (Node node = node(network())) {
+            start(node, "héllo");
+        }
+        ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Consenso.class.getName(),
+                "log",
+                "--data=" + directory.resolve("a"));
+        builder.environment().put("LC_ALL", "C");
+        Process process = builder.redirectErrorStream(true).start();
+        assertThat(Bytes.readFrom(process.getInputStream()).toUtf8()).contains("héllo");
+        assertThat(process.waitFor()).isZero();
     }
 
     @Test
