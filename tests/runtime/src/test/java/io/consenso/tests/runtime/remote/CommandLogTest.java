@@ -42,7 +42,7 @@ class CommandLogTest extends ClusterTest<ReplicatedState> implements LogNotices 
     private final List<String> notices = new ArrayList<>();
     private String style = "active";
 
-    private static class Seen {
+    static class Seen {
         final List<String> lines = new ArrayList<>();
 
         public Bytes apply(Command command) {
