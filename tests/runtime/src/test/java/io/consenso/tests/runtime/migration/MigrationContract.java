@@ -15,8 +15,10 @@ import io.consenso.client.ClientOptions;
 import io.consenso.client.StateDigest;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.Replica;
+import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ClusterTest;
+import io.consenso.tests.runtime.fixture.Restores;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -421,6 +423,29 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         assertJobs(1);
         runUntil(() -> version(second) == 2);
 
+        assertJobs(2);
+    }
+
+    @Test
+    void anArchivedMomentFromTheMiddleContinues() {
+        var archive = new MemoryArchiveStore();
+        options.archive(archive);
+        rowTime = Duration.ofMillis(10);
+        startOld(1, 1);
+        PeerId first = upgrade(2);
+        write(first, List.of(0L, 1L, 2L, 3L), true);
+        awaitReplies();
+        long index = cluster.status(first).appliedIndex();
+        Map<Long, String> saved = Map.copyOf(model);
+        runUntil(() -> version(first) == 2);
+
+        prepare(1, 2);
+        model.putAll(saved);
+        versions.put(first, 2);
+        Restores.prepare(cluster, archive, index);
+        cluster.options(options.version(2).build()).start().awaitLeader(SOON);
+        assertJobs(1);
+        runUntil(() -> version(first) == 2);
         assertJobs(2);
     }
 

@@ -1,0 +1,100 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Bytes;
+import io.consenso.cli.internal.ArchiveSelection;
+import io.consenso.paxos.Paxos;
+import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.Moment;
+import io.consenso.spi.ArchiveStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RestoreArchiveTest {
+    private static final String ON_A = "restore DIR/archive --id a --data DIR/a ";
+
+    @Test
+    void theNameMustBeUnambiguous() {
+        List<String> one = List.of("kv");
+        List<String> many = List.of("kv", "orders.0-of-2", "orders.1-of-2", "orders.directory");
+        assertThat(ArchiveSelection.of(one, null, null, false).target()).isEqualTo("kv");
+        assertThat(ArchiveSelection.of(one, null, "staging", true).target()).isEqualTo("staging");
+        assertThat(ArchiveSelection.of(many, null, "orders", false).numbers()).hasToString("{0, 1}");
+        assertThat(ArchiveSelection.of(many, null, "orders.1-of-2", true).numbers())
+                .hasToString("{1}");
+        assertThat(ArchiveSelection.of(many, "kv", "orders", false).target()).isEqualTo("kv");
+        assertThatThrownBy(() -> ArchiveSelection.of(one, null, "staging", false))
+                .hasMessageContaining("[kv]");
+        assertThatThrownBy(() -> ArchiveSelection.of(many, null, null, false)).hasMessageContaining("[kv, orders]");
+        assertThatThrownBy(() -> ArchiveSelection.of(many, "orders.0-of-2", "orders.1-of-2", true))
+                .hasMessageContaining("other keys");
+        assertThatThrownBy(() -> ArchiveSelection.of(one, null, "orders.1-of-2", true))
+                .hasMessageContaining("other keys");
+        assertThatThrownBy(() -> ArchiveSelection.of(List.of("a.0-of-1", "a.0-of-2"), null, "a", true))
+                .hasMessageContaining("[a.all-of-1, a.all-of-2]");
+    }
+
+    @Test
+    @Tag("process")
+    void partitionsReturnToOneTime(@TempDir Path directory) throws IOException {
+        try (PartitionedNodes nodes = new PartitionedNodes(directory);
+                ArchiveStore store =
+                        ArchiveStore.open(directory.resolve("archive").toString())) {
+            nodes.copies = 1;
+            nodes.options.archive(store);
+            nodes.found("a");
+            nodes.writeValues("a");
+            long millis = System.currentTimeMillis() + 100;
+            PartitionedNodes.until(() -> System.currentTimeMillis() > millis + 100);
+            // The mistake. The other partitions stay idle.
+            nodes.on("a").of("key-0").propose(Bytes.ofUtf8("key-0")).join();
+            PartitionedNodes.until(() -> IntStream.range(0, PartitionedNodes.COUNT)
+                    .allMatch(number -> completeUntil(store, number) > millis));
+            nodes.wipe("a");
+
+            assertThat(nodes.run(2, ON_A + "--until 5")).contains("its own indexes");
+            assertThat(nodes.run(2, ON_A + "--until 1s --only 0")).contains("the same on all nodes");
+            assertThat(nodes.run(1, ON_A + "--until 2999-01-01")).contains("the last moment that can be restored");
+            assertThat(nodes.run(1, ON_A + "--until 2001-01-01")).contains("the first moment that can be restored");
+            assertThat(directory.resolve("a")).doesNotExist();
+            assertThat(nodes.run(0, "restore DIR/archive --id c --data DIR/c --group staging --json"))
+                    .startsWith("[{\"group\":\"staging.0-of-4\",\"from\":\"orders.0-of-4\",\"history\":");
+
+            String until = "--until " + Moment.format(millis);
+            assertThat(nodes.run(0, ON_A + until + " --only 0"))
+                    .contains("Restored history", "up to entry", "If 1-3 are lost");
+            nodes.run(0, ON_A + until + " --only 0-1");
+            assertThat(nodes.run(1, ON_A + "--until 3 --group orders.0-of-4")).contains("remove-group");
+            nodes.run(0, "restore DIR/archive --id b --data DIR/b --only 2-3 " + until);
+            nodes.engine = Paxos.engine();
+            nodes.found("a", "b");
+            nodes.assertValues("a");
+
+            // The first history can be restored again, although a second one has begun.
+            nodes.stop("a", "b");
+            nodes.run(0, "remove-group orders --data DIR/a --yes");
+            assertThat(nodes.run(0, ON_A + until)).contains("-0 of group");
+            nodes.found("a");
+            nodes.assertValues("a");
+        }
+    }
+
+    private static long completeUntil(ArchiveStore store, int number) {
+        try {
+            var histories = new Archive(store).histories("orders." + number + "-of-4");
+            return histories.isEmpty() ? 0 : histories.get(0).completeUntilMillis();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
