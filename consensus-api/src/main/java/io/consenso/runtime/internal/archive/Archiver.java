@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.archive;
 
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.Version;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.internal.metrics.Metric;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,6 +48,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private final Snapshots snapshots;
     private final DivergenceGuard guard;
     private final GroupClock clock;
+    private final Supplier<Version> inEffect;
     private final SharedArchives.Shared shared;
     private final LogSchedule schedule;
     private final ArchiveHealth health;
@@ -57,6 +60,8 @@ public final class Archiver extends LoopTask implements MetricSource {
     private long logBytes;
     private long logBytesAtRound;
     private long trustedAfter;
+    private int version;
+    private long raisedAt;
     private long snapshotAtNanos = NEVER;
     private volatile long stoppedAtNanos = NEVER;
     private volatile boolean isFlushed;
@@ -64,11 +69,18 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     private record Copiers(LogCopier log, SnapshotCopier snapshots) {}
 
-    private Archiver(ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard, GroupClock clock) {
+    private Archiver(
+            ReplicaLoop<?> loop,
+            Snapshots snapshots,
+            DivergenceGuard guard,
+            GroupClock clock,
+            Supplier<Version> inEffect) {
         super(loop);
         this.snapshots = snapshots;
         this.guard = guard;
         this.clock = clock;
+        this.inEffect = inEffect;
+        version = inEffect.get().application();
         context = loop.context();
         host = context.node().host();
         batchBytes = LogCopier.batchBytes(context);
@@ -82,12 +94,16 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     /** Returns empty for a witness, and if the options have no archive. The result must be closed. */
     public static Optional<Archiver> of(
-            ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard, GroupClock clock) {
+            ReplicaLoop<?> loop,
+            Snapshots snapshots,
+            DivergenceGuard guard,
+            GroupClock clock,
+            Supplier<Version> inEffect) {
         ReplicaOptions options = loop.context().options();
         boolean isWanted =
                 options.archive().isPresent() || options.archiveStore().isPresent();
         return isWanted && loop.setup().kind().hasState()
-                ? Optional.of(new Archiver(loop, snapshots, guard, clock))
+                ? Optional.of(new Archiver(loop, snapshots, guard, clock, inEffect))
                 : Optional.empty();
     }
 
@@ -116,6 +132,10 @@ public final class Archiver extends LoopTask implements MetricSource {
         schedule.observe(loop.isLeader(), progress.commitIndex(), nowNanos);
         if (!guard.isUndisputed() || guard.isOverruled()) {
             trustedAfter = Math.max(trustedAfter, progress.commitIndex());
+        }
+        if (inEffect.get().application() > version) {
+            version = inEffect.get().application();
+            raisedAt = loop.apply().appliedIndex();
         }
         if (copiers == null) {
             ArchiveTarget.of(loop, shared.store, clock).ifPresent(this::begin);
@@ -156,7 +176,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     }
 
     private SnapshotCopier.Facts facts() {
-        return new SnapshotCopier.Facts(copied, logBytes, trustedAfter, schedule.isWriter(host.nanoTime()));
+        return new SnapshotCopier.Facts(copied, logBytes, raisedAt, trustedAfter, schedule.isWriter(host.nanoTime()));
     }
 
     private void onRound(Copiers known, LogCopier.Result result) {

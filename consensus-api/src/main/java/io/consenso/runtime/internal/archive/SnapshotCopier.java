@@ -48,9 +48,10 @@ final class SnapshotCopier {
      * What the loop knows at the beginning of a step.
      *
      * @param logBytes how much the local log has grown since the start
+     * @param raisedAt about the entry at which the application version last rose, or 0
      * @param trustedAfter no local snapshot up to this entry may be archived
      */
-    record Facts(LogCopier.Result log, long logBytes, long trustedAfter, boolean isWriter) {}
+    record Facts(LogCopier.Result log, long logBytes, long raisedAt, long trustedAfter, boolean isWriter) {}
 
     /** When the next step follows. */
     enum Next {
@@ -95,8 +96,16 @@ final class SnapshotCopier {
                 newest.index() == 0 || ageMillis >= Math.min(AGE_MILLIS_MAX, retentionMillis / SNAPSHOTS_PER_RETENTION);
         long grownBytes = facts.logBytes() - logBytesAtNewest;
         return candidate(facts)
-                .filter(local -> isOld || grownBytes >= Math.max(LOG_BYTES_MIN, local.length()))
+                .filter(local -> isOld
+                        || isFirstOfVersion(local, facts)
+                        || grownBytes >= Math.max(LOG_BYTES_MIN, local.length()))
                 .isPresent();
+    }
+
+    /** A later build may refuse the snapshots and the log of an earlier version. */
+    private boolean isFirstOfVersion(Stored local, Facts facts) {
+        return newest.index() < facts.raisedAt()
+                && facts.raisedAt() <= local.meta().index();
     }
 
     Next step(Facts facts) throws IOException {

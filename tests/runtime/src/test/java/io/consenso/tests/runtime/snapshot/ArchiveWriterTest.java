@@ -336,6 +336,19 @@ class ArchiveWriterTest extends ReplicaTest {
     }
 
     @Test
+    void theFirstSnapshotOfANewVersionIsArchived() {
+        PeerId only = start(1);
+        for (int version : List.of(1, 1, 2, 2)) {
+            cluster.options(options.version(version).build()).crash(only);
+            restart(only);
+            run(3_000);
+            writeAndCompact(only);
+            run(3_000);
+            assertThat(store.keys("/snapshots/")).hasSize(version);
+        }
+    }
+
+    @Test
     void anInvalidLocationFailsTheStart() {
         options.archive("nowhere://user:secret@host");
         prepare(1, 1);
