@@ -56,7 +56,6 @@ final class OfflineReplica implements Closeable {
             .snapshotEvery(UNLIMITED, UNLIMITED, Duration.ofDays(1))
             .feedBytesMax(1 << 20)
             .feedRetentionBytes(1 << 20)
-            .consumerBacklogBytesMax(1 << 20)
             .build();
 
     private final CallerHost host = new CallerHost();

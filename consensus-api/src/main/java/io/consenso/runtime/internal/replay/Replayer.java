@@ -29,7 +29,6 @@ import org.slf4j.Logger;
 /** Moves a state machine through a recorded history. Not thread-safe. */
 public final class Replayer implements Closeable {
     private static final Logger LOG = ForeignText.logger(Replayer.class);
-    private static final Consumer<RecordedCall> NOBODY = call -> {};
 
     private final RecordedHistory history;
     private final OfflineReplica replica;
@@ -38,7 +37,7 @@ public final class Replayer implements Closeable {
     private final Moment end;
     private final Queue<Entry> entries = new ArrayDeque<>();
     private final Queue<RecordedCall> steps = new ArrayDeque<>();
-    private Consumer<RecordedCall> listener = NOBODY;
+    private Consumer<RecordedCall> listener = call -> {};
     private boolean isApplying;
     private long certainIndex;
 
@@ -133,7 +132,7 @@ public final class Replayer implements Closeable {
         requireAhead(limit);
         steps.clear();
         while (hasNext(limit)) {
-            applyChecked(NOBODY);
+            applyChecked(call -> {});
         }
         if (limit.isIndex() && index() < limit.index()) {
             throw new IllegalArgumentException("the replay ends with " + point() + ", before " + limit);
@@ -197,7 +196,7 @@ public final class Replayer implements Closeable {
     /** Runs until a seal differs, or to the end. */
     public Verdict compareWithSeals() {
         while (recorder.verdict().difference().isEmpty() && hasNext(Moment.LATEST)) {
-            apply(NOBODY);
+            apply(call -> {});
         }
         return requireEvidence(recorder.verdict(), "no sealed command");
     }
