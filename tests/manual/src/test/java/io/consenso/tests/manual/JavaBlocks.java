@@ -40,6 +40,7 @@ final class JavaBlocks {
             import io.consenso.coordination.detector.*; import io.consenso.coordination.election.*;
             import io.consenso.coordination.mutex.*; import io.consenso.coordination.service.*;
             import io.consenso.testkit.faults.*; import io.consenso.testkit.trial.*; import io.consenso.partitions.*;
+            import io.consenso.testkit.replay.*;
             import java.io.*; import java.net.*; import java.nio.file.*; import java.time.*; import java.util.*;
             import java.util.concurrent.*;
             """;
