@@ -124,6 +124,9 @@ final class RestoreCommand extends DirectoryCommand {
             return restoreEmptyDirectory();
         }
         Path file = Arguments.path(location);
+        if (Files.isDirectory(file)) {
+            throw new IOException(file + " is neither a backup nor an archive");
+        }
         BackupFile source = new BackupFile(file);
         // A pipe can be read only once. It is checked while it is restored.
         if (Files.isRegularFile(file) || !Files.exists(file)) {

@@ -45,6 +45,14 @@ class RestoreArchiveTest {
     }
 
     @Test
+    void anyOtherDirectoryIsRefused(@TempDir Path directory) throws IOException {
+        try (PartitionedNodes nodes = new PartitionedNodes(directory)) {
+            assertThat(nodes.run(1, "restore DIR --id a --data DIR/a")).contains("neither a backup nor an archive");
+            assertThat(nodes.run(2, ON_A + "--until 5")).contains("need an archive");
+        }
+    }
+
+    @Test
     @Tag("process")
     void partitionsReturnToOneTime(@TempDir Path directory) throws IOException {
         try (PartitionedNodes nodes = new PartitionedNodes(directory);
