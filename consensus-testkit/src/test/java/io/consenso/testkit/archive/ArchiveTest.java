@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.history.ArchiveDamageException;
+import io.consenso.runtime.internal.history.ArchivedHistory;
 import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.SnapshotUpload;
-import io.consenso.runtime.internal.history.Verification;
 import io.consenso.spi.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +59,6 @@ class ArchiveTest extends ArchiveFixture {
                 assertThat(history.locate(Moment.ofIndex(last + 1))).isEqualTo(at(last + 1));
             }
             assertThat(ranges()).containsExactly(base + "-" + last);
-            assertThat(Verification.lastRestorable(history, Moment.LATEST)).contains(at(last));
         }
     }
 
@@ -215,6 +214,24 @@ class ArchiveTest extends ArchiveFixture {
         assertThatThrownBy(() -> chosen("0", Moment.LATEST)).hasMessageContaining("several histories");
         archive.writer("kv", RESTORED, 950_000, RETENTION);
         assertThat(chosen(null, Moment.LATEST)).isEqualTo(RESTORED);
+    }
+
+    @Test
+    void aTimeNamesTheOnlyHistoryThatWasRunningThen() throws IOException {
+        append(1, 50);
+        GroupIdentity founded = new GroupIdentity(5, 0);
+        archive.writer("kv", founded, 60_000, RETENTION).heartbeat(0, 80_000);
+        archive.writer("kv", RESTORED, 70_000, RETENTION).heartbeat(0, 90_000);
+        assertThat(chosen(Moment.format(65_000), Moment.LATEST)).isEqualTo(founded);
+        assertThat(chosen(Moment.format(85_000), Moment.LATEST)).isEqualTo(RESTORED);
+        assertThatThrownBy(() -> chosen(Moment.format(75_000), Moment.LATEST)).hasMessageContaining("several");
+    }
+
+    @Test
+    void aHistoryWithoutItsFirstSnapshotPointsToEarlierOnes() throws IOException {
+        ArchivedHistory empty =
+                archive.writer("kv", RESTORED, 60_000, RETENTION).history();
+        assertThatThrownBy(() -> empty.locate(Moment.LATEST)).hasMessageEndingWith("lists earlier histories");
     }
 
     /** Users store this format, so never change the sample. */

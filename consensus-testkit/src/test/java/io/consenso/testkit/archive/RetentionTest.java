@@ -14,6 +14,8 @@ import io.consenso.runtime.internal.history.SnapshotUpload;
 import io.consenso.spi.ArchiveStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,68 @@ class RetentionTest extends ArchiveFixture {
         store.delete(store.keys("0180/").get(0));
         writer.expire(300_000, 1000);
         assertThat(ranges()).containsExactly("160-300");
+    }
+
+    @Test
+    void aDamagedFileOfAllSnapshotsKeepsTheLogUntilItIsUploadedAgain() throws IOException {
+        run(0, 300);
+        String shared = store.keys(
+                        "-" + HexFormat.of().toHexDigits(Bytes.ofUtf8("shared").crc32c()))
+                .get(0);
+        store.damage(shared);
+        assertThatThrownBy(() -> writer.expire(300_000, 1000)).hasMessageContaining(shared + " is damaged");
+        assertThat(ranges()).containsExactly("0-300");
+        store.delete(shared);
+        writer.expire(300_000, 1000);
+        assertThat(ranges()).containsExactly("0-300");
+        run(300, 440);
+        writer.expire(440_000, 1000);
+        assertThat(ranges()).containsExactly("320-440");
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void readsOnlyTheNewFilesOfABaseAndOnlyOnce() throws IOException {
+        run(0, 300);
+        writer.expire(300_000, 1000);
+        run(300, 320);
+        List<String> read = new ArrayList<>();
+        store.setFaults((call, key) -> {
+            if (call == MemoryArchiveStore.Call.GET && key.contains("/chunks/")) {
+                read.add(key);
+            }
+            return MemoryArchiveStore.Fault.NONE;
+        });
+        assertThat(writer.expire(320_000, 1)).isFalse();
+        assertThat(writer.expire(320_000, 1000)).isTrue();
+        assertThat(read).isEqualTo(store.keys("0200/"));
+    }
+
+    @Test
+    void aLateUploadDoesNotWithdrawTheSameSnapshotOfAnotherLeader() throws IOException {
+        SnapshotUpload slow = begin(at(20), "first");
+        snapshot(20, "first");
+        run(20, 60);
+        finish(slow, "first");
+        assertThat(ranges()).containsExactly("20-60");
+    }
+
+    @Test
+    void whatExpiresDuringAVerificationIsNoGap() throws IOException {
+        for (int delay = 0; delay < 90; delay++) {
+            store.setFailing(false);
+            store.objects().clear();
+            run(0, 300);
+            long due = store.calls() + delay;
+            store.setFaults((call, key) -> {
+                if (store.calls() >= due) {
+                    store.setFailing(false);
+                    writer.expire(300_000, 1000);
+                }
+                return MemoryArchiveStore.Fault.NONE;
+            });
+            assertThat(ranges()).singleElement().asString().endsWith("-300");
+        }
     }
 
     @Test
@@ -112,7 +176,7 @@ class RetentionTest extends ArchiveFixture {
         String lastHead = store.keys("kv_a1-0/chunks/0000000000000000060/").get(0);
         Bytes intact = store.objects().get(lastHead);
         store.damage(lastHead);
-        writer.expire(400_000, 1000);
+        assertThatThrownBy(() -> writer.expire(400_000, 1000)).hasMessageContaining(lastHead);
         assertThat(ranges()).containsExactly("0-65");
         store.put(lastHead, intact);
         writer.expire(400_000, 1000);

@@ -132,15 +132,16 @@ public final class ArchivedHistory implements RecordedHistory {
     private IOException unreachable(Moment moment, LogPoint reached, ArchiveDamageException cause) throws IOException {
         Optional<LogPoint> last = lastListed(reached);
         List<Manifest> snapshots = Manifest.list(this);
+        String earlier = identity.historyId() == 0 ? "" : "; verify-backup lists earlier histories";
         String advice;
         if (last.isPresent()) {
             advice = cause.getMessage() + "; the last moment that can be restored is " + last.get();
         } else if (snapshots.isEmpty()) {
-            advice = "the archive has neither a snapshot nor the beginning of the log";
+            advice = "the archive has neither a snapshot nor the beginning of the log" + earlier;
         } else {
             advice = "the first moment that can be restored is "
                     + snapshots.get(0).point()
-                    + (identity.historyId() == 0 ? "" : "; verify-backup lists earlier histories");
+                    + earlier;
         }
         return new IOException(this + " cannot be restored to " + moment + ": " + advice);
     }

@@ -27,6 +27,19 @@ final class ArchivedLog {
         return folder.list(Segment.NAME, Segment.prefix(Math.min(index, INDEX_MAX) + 1));
     }
 
+    /** Returns whether a segment has entry 1, and no entry after this one. */
+    boolean beginsWithin(long index) throws IOException {
+        Folder.Listing listing = segmentsAfter(0);
+        for (Segment segment = Segment.next(listing);
+                segment != null && segment.last().index() <= index && Segment.isSameFolder(1, segment.first());
+                segment = Segment.next(listing)) {
+            if (segment.first() == 1) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the last end of a segment that the moment includes, or else {@code from}. Gallops, and then bisects. */
     LogPoint lastEnd(LogPoint from, Moment moment) throws IOException {
         LogPoint low = from;

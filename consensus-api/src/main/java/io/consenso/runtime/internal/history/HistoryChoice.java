@@ -53,9 +53,16 @@ final class HistoryChoice {
             spans.add(Span.of(history));
         }
         spans.sort(Comparator.comparingLong(Span::began));
-        Optional<ArchivedHistory> current = isById
-                ? Optional.empty()
-                : at(spans, choice.map(Moment::parse).orElse(moment).timeMillis());
+        Optional<ArchivedHistory> current = Optional.empty();
+        if (!isById) {
+            long time = choice.map(Moment::parse).orElse(moment).timeMillis();
+            List<Span> running = spans.stream()
+                    .filter(span -> span.began() <= time && time <= span.ended())
+                    .toList();
+            current = choice.isPresent() && running.size() == 1
+                    ? Optional.of(running.get(0).history())
+                    : at(spans, time);
+        }
         return current.orElseThrow(() ->
                 new IOException("group " + ForeignText.quoted(histories.get(0).group())
                         + (named.isEmpty()

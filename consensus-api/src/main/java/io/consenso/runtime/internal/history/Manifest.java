@@ -50,6 +50,20 @@ record Manifest(ArchivedHistory history, LogPoint point, String name) implements
         });
     }
 
+    /** Returns whether this manifest is intact and all its chunks exist. Reads no chunk. */
+    boolean isComplete() throws IOException {
+        try {
+            for (StoredPart part : parts()) {
+                if (!part.isComplete(history.chunks)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (ArchiveDamageException e) {
+            return false;
+        }
+    }
+
     @Override
     public long index() {
         return point.index();

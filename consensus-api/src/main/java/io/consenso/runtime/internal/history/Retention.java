@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.history;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,8 @@ final class Retention {
         for (int i = manifests.size() - 1; i >= 0; i--) {
             long time = Math.min(later, manifests.get(i).timeMillis());
             longest = Math.max(longest, later - time);
-            if (nowMillis - time - longest >= Math.max(1, retentionMillis) && isComplete(manifests.get(i))) {
+            if (nowMillis - time - longest >= Math.max(1, retentionMillis)
+                    && canReplaceEarlier(manifests.get(i), manifests.get(0))) {
                 return manifests.get(i);
             }
             later = time;
@@ -61,27 +63,27 @@ final class Retention {
             long activeMillis =
                     Math.max(other.completeUntilMillis(), registration.get().beganMillis());
             Manifest last = manifests.get(manifests.size() - 1);
-            // It will be the only snapshot, so it is read once before the others are deleted.
-            Segment first = Segment.next(other.log.segmentsAfter(0));
-            boolean isAlone = manifests.get(0).index() == last.index()
-                    && (first == null || first.first() > 1 || first.last().index() > last.index());
-            if (activeMillis < expiredMillis - longerMillis && (isAlone || new Verification(other).isIntact(last))) {
+            if (activeMillis < expiredMillis - longerMillis && canReplaceEarlier(last, manifests.get(0))) {
                 deleteBefore(last);
             }
         }
     }
 
-    private static boolean isComplete(Manifest manifest) throws IOException {
-        try {
-            for (StoredPart part : manifest.parts()) {
-                if (!part.isComplete(manifest.history().chunks)) {
-                    return false;
-                }
-            }
+    /**
+     * Reads the parts of a snapshot that an earlier restore would not need, so each is read once in its life. Throws if one
+     * is damaged, because uploads reuse it until an operator deletes it.
+     */
+    private static boolean canReplaceEarlier(Manifest base, Manifest oldest) throws IOException {
+        long start = base.history().log.beginsWithin(base.index()) ? 0 : oldest.index();
+        if (start == base.index()) {
             return true;
-        } catch (ArchiveDamageException e) {
+        } else if (!base.isComplete()) {
             return false;
         }
+        List<StoredPart> added =
+                base.parts().stream().filter(part -> part.uploadIndex() > start).toList();
+        new ChunkStream(base.history().chunks, added).transferTo(OutputStream.nullOutputStream());
+        return true;
     }
 
     private void deleteBefore(Manifest base) throws IOException {

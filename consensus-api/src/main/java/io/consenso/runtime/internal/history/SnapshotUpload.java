@@ -108,8 +108,9 @@ public final class SnapshotUpload {
         List<Manifest> manifests = Manifest.list(history);
         if (manifests.size() > 2
                 && manifests.get(0).equals(written)
-                && point.index() < manifests.get(1).index()) {
-            // Other leaders have overtaken this upload so far that its own chunks may have expired.
+                && point.index() < manifests.get(1).index()
+                && !written.isComplete()) {
+            // Other leaders have overtaken this upload so far that its own chunks have expired.
             history.manifests.delete(written.name());
         } else if (previous != null && !manifests.contains(previous)) {
             history.manifests.delete(written.name());

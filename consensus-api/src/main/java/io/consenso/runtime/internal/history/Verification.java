@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.history;
 
-import io.consenso.spi.Entry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -37,46 +36,13 @@ public final class Verification {
         void run() throws IOException;
     }
 
-    Verification(ArchivedHistory history) {
+    private Verification(ArchivedHistory history) {
         this.history = history;
     }
 
     /** Reads all objects. Throws only if the store fails. */
     public static Report of(ArchivedHistory history) throws IOException {
         return new Verification(history).report();
-    }
-
-    /** Returns the last point up to this moment that can be restored. Reads as much as that restore would. */
-    public static Optional<LogPoint> lastRestorable(ArchivedHistory history, Moment moment) throws IOException {
-        Verification verification = new Verification(history);
-        List<Manifest> manifests = Manifest.list(history);
-        LogPoint point = LogPoint.ZERO;
-        for (int i = manifests.size() - 1; i >= 0 && point.index() == 0; i--) {
-            if (moment.includes(manifests.get(i).point()) && verification.isIntact(manifests.get(i))) {
-                point = manifests.get(i).point();
-            }
-        }
-        return Optional.of(verification.follow(point, moment)).filter(last -> last.index() > 0);
-    }
-
-    private LogPoint follow(LogPoint from, Moment moment) throws IOException {
-        LogPoint point = from;
-        try {
-            for (List<Entry> entries = history.log.entriesAfter(point.index());
-                    !entries.isEmpty();
-                    entries = history.log.entriesAfter(point.index())) {
-                for (Entry entry : entries) {
-                    LogPoint next = point.next(entry);
-                    if (!moment.includes(next)) {
-                        return point;
-                    }
-                    point = next;
-                }
-            }
-            return point;
-        } catch (ArchiveDamageException e) {
-            return point;
-        }
     }
 
     private Report report() throws IOException {
@@ -102,6 +68,9 @@ public final class Verification {
                 reached = last.index();
             }
         }
+        // What has expired during the check leaves no gap.
+        long kept = Math.min(firstStart(), reached);
+        ranges.removeIf(range -> range.last().index() < kept);
         List<String> problems = new ArrayList<>(damage);
         if (ranges.isEmpty()) {
             problems.add("nothing can be restored");
@@ -112,18 +81,18 @@ public final class Verification {
         return new Report(ranges, problems);
     }
 
+    /** Returns the index before which no restore can begin. */
+    private long firstStart() throws IOException {
+        List<Manifest> manifests = Manifest.list(history);
+        return manifests.isEmpty() || history.log.beginsWithin(Long.MAX_VALUE)
+                ? 0
+                : manifests.get(0).index();
+    }
+
     /** Returns the ends of the unbroken runs of entries, by their first index. */
     private NavigableMap<Long, LogPoint> intactRuns(long end) throws IOException {
         NavigableMap<Long, LogPoint> runs = new TreeMap<>();
-        // Without entry 1, no restore needs the log before the first snapshot.
-        Segment oldest = Segment.next(history.log.segmentsAfter(0));
-        long from = oldest != null && Segment.isSameFolder(1, oldest.first())
-                ? 0
-                : Manifest.list(history).stream()
-                        .mapToLong(Manifest::index)
-                        .min()
-                        .orElse(0);
-        Folder.Listing listing = history.log.segmentsAfter(from);
+        Folder.Listing listing = history.log.segmentsAfter(firstStart());
         for (Segment segment = Segment.next(listing);
                 segment != null && segment.first() <= end;
                 segment = Segment.next(listing)) {
@@ -144,7 +113,7 @@ public final class Verification {
         return found.isEmpty();
     }
 
-    boolean isIntact(Manifest manifest) throws IOException {
+    private boolean isIntact(Manifest manifest) throws IOException {
         List<StoredPart> parts = new ArrayList<>();
         List<String> found = new ArrayList<>();
         damageOf(() -> parts.addAll(manifest.parts())).ifPresent(found::add);
