@@ -10,6 +10,7 @@ import io.consenso.examples.Protocol;
 import io.consenso.tests.processes.autopilot.AutopilotScenario;
 import io.consenso.tests.processes.cluster.Scenario;
 import io.consenso.tests.processes.cluster.Seed;
+import io.consenso.tests.processes.jobs.ArchiveScenario;
 import io.consenso.tests.processes.jobs.QueueScenario;
 import io.consenso.tests.processes.kv.DamageScenario;
 import io.consenso.tests.processes.kv.FullDiskScenario;
@@ -127,6 +128,7 @@ public final class Smoke implements Callable<Integer> {
                 new TableMigrationScenario(queuedJobs, true),
                 new TableMigrationScenario(queuedJobs, false),
                 new QueueScenario(),
+                new ArchiveScenario(),
                 new PartitionsUpgradeScenario("0.4"));
     }
 

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.consenso.testkit.history.Operation.Kind;
 import io.consenso.tests.processes.cluster.BootProcess;
 import io.consenso.tests.processes.cluster.BootProcess.Answer;
@@ -14,13 +15,17 @@ import io.consenso.tests.processes.cluster.Seed;
 import io.consenso.tests.processes.load.Audit;
 import io.consenso.tests.processes.load.Load;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -35,6 +40,7 @@ final class QueueLoad extends Load {
     private final List<BootProcess> nodes;
     private final JobOutcomes outcomes;
     private final RandomGenerator routing = new Random(Seed.random().nextLong());
+    private final Map<SeenJob, Long> acknowledged = new ConcurrentHashMap<>();
     private volatile boolean usesVersion2;
     private volatile boolean isSlow;
 
@@ -44,8 +50,18 @@ final class QueueLoad extends Load {
         this.outcomes = outcomes;
     }
 
+    /** Starts the server to which the outbox delivers. */
+    static HttpServer startWebhook(JobOutcomes outcomes) throws IOException {
+        RandomGenerator refusals = Seed.random();
+        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext("/", exchange -> receive(exchange, outcomes, refusals));
+        webhook.start();
+        return webhook;
+    }
+
     /** Receives a job from the outbox, or sometimes refuses it. */
-    static void receive(HttpExchange exchange, JobOutcomes outcomes, RandomGenerator random) throws IOException {
+    private static void receive(HttpExchange exchange, JobOutcomes outcomes, RandomGenerator random)
+            throws IOException {
         try (exchange) {
             SeenJob job = SeenJob.parse(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             boolean isAccepted = random.nextInt(200) > 0;
@@ -68,6 +84,11 @@ final class QueueLoad extends Load {
         isSlow = slow;
     }
 
+    /** Returns the jobs as they were enqueued and as they were completed, with the {@code nanoTime} of each answer. */
+    Map<SeenJob, Long> acknowledged() {
+        return Map.copyOf(acknowledged);
+    }
+
     void useVersion2() {
         usesVersion2 = true;
     }
@@ -88,6 +109,7 @@ final class QueueLoad extends Load {
         String key = UUID.randomUUID().toString();
         SeenJob job = SeenJob.parse(send(node -> node.post(path, Long.toString(id), "Idempotency-Key", key), 201)
                 .body());
+        acknowledged.put(job, System.nanoTime());
         audit().answeredUniquely(id, Long.toString(job.id()));
         return job;
     }
@@ -123,7 +145,9 @@ final class QueueLoad extends Load {
         String outcome = UUID.randomUUID().toString();
         String path = "/jobs/" + job.id() + "/" + verb + "?attempt=" + job.attempt();
         if (send(node -> node.post(path, outcome), 200, 409).status() == 200 && verb.equals("complete")) {
-            outcomes.ended(new SeenJob(job.id(), job.payload(), "DONE", job.attempt(), outcome));
+            SeenJob done = new SeenJob(job.id(), job.payload(), "DONE", job.attempt(), outcome);
+            acknowledged.put(done, System.nanoTime());
+            outcomes.ended(done);
         }
     }
 

@@ -11,11 +11,13 @@ import io.consenso.tests.processes.cluster.BootProcess;
 import io.consenso.tests.processes.cluster.FaultyDisk;
 import io.consenso.tests.processes.cluster.ProcessCluster;
 import io.consenso.tests.processes.load.StateCheck;
+import io.consenso.tests.processes.s3.S3Server;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +26,13 @@ import java.util.stream.Collectors;
 
 /** Three processes of {@code examples/jobs} on simulated faulty disks. They begin with version 1. */
 final class QueueNodes extends ProcessCluster<BootProcess> {
-    private static final String GROUP = "jobs";
+    static final String GROUP = "jobs";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int POWER_FAILED = 99;
 
     private final FaultyDisk disk;
     private final Set<String> upgraded = new HashSet<>();
+    private final Map<String, String> variables = new HashMap<>();
 
     /** Creates the processes without starting them. */
     QueueNodes(Path launcher, Protocol protocol, Path data, int webhookPort) throws IOException, InterruptedException {
@@ -64,16 +67,23 @@ final class QueueNodes extends ProcessCluster<BootProcess> {
         return root.resolve("examples/jobs/target/jobs.jar");
     }
 
+    /** Lets the nodes archive to this location of an {@link S3Server} from their next start on. */
+    void archiveTo(String location) {
+        variables.putAll(S3Server.environment());
+        variables.put("CONSENSO_ARCHIVE_LOCATION", location);
+    }
+
     /** Starts the processes that do not run. */
     @Override
     public void start() throws IOException {
         for (BootProcess node : processes()) {
             if (!node.isRunning()) {
-                Map<String, String> environment = Map.of(
+                Map<String, String> environment = new HashMap<>(Map.of(
                         "FAULTY_POWER_OFF",
                         path("power-off").toString(),
                         "CONSENSO_REPLICA_VERSION",
-                        upgraded.contains(node.id()) ? "2" : "1");
+                        upgraded.contains(node.id()) ? "2" : "1"));
+                environment.putAll(variables);
                 disk.startAgain(node, path(node.id()), environment);
             }
         }

@@ -9,17 +9,13 @@ import com.sun.net.httpserver.HttpServer;
 import io.consenso.examples.Protocol;
 import io.consenso.tests.processes.cluster.BootProcess;
 import io.consenso.tests.processes.cluster.Scenario;
-import io.consenso.tests.processes.cluster.Seed;
 import io.consenso.tests.processes.load.Audit;
 import io.consenso.tests.processes.load.Load;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -39,10 +35,7 @@ public final class QueueScenario implements Scenario {
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         Audit audit = new Audit();
         JobOutcomes outcomes = new JobOutcomes(audit);
-        RandomGenerator refusals = Seed.random();
-        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext("/", exchange -> QueueLoad.receive(exchange, outcomes, refusals));
-        webhook.start();
+        HttpServer webhook = QueueLoad.startWebhook(outcomes);
         try (var nodes = new QueueNodes(
                         launcher, protocol, data, webhook.getAddress().getPort());
                 var load = new QueueLoad(nodes, audit, outcomes)) {
