@@ -1,0 +1,39 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.archivetrial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.runtime.fixture.EngineTest;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@link ArchiveTrial}. The properties {@code consenso.seed} and {@code consenso.seeds} select other seeds. */
+@Tag("process")
+class ArchiveTrialTest extends EngineTest {
+    /** So many seeds have every case, wherever they begin. The first three have them too. */
+    private static final int SEEDS_FOR_ALL_CASES = 10;
+
+    @Test
+    void eachRestoredMomentHasTheStateThatTheGroupHadThen() {
+        long first = Long.getLong("consenso.seed", 1);
+        int seeds = Integer.getInteger(
+                "consenso.seeds", Long.getLong("consenso.seed") == null ? Math.max(3, Seeds.share(10)) : 1);
+        Map<String, Long> cases = new TreeMap<>();
+        for (long seed = first; seed < first + seeds; seed++) {
+            ArchiveTrial.run(protocol, seed).forEach((what, count) -> cases.merge(what, count, Long::sum));
+        }
+        System.out.println(protocol + ", " + seeds + " seeds from " + first + ": " + cases);
+        if (seeds >= SEEDS_FOR_ALL_CASES || (first == 1 && seeds >= 3)) {
+            assertThat(cases)
+                    .containsKeys("crash", "kill", "blackout", "isolate", "leave", "fail-over", "witness")
+                    .containsKeys("slow call", "failed call", "failed put that lands", "delete", "expired log", "gap")
+                    .containsKeys("restore by index", "restore by time", "restore on disk", "restore in the heap")
+                    .containsKeys("restore with timers", "fired timer", "restore within a migration")
+                    .containsKeys("restore of an earlier copy", "crash at the first start");
+        }
+    }
+}
