@@ -79,6 +79,8 @@
               <compilerArgs combine.children="append">
                 <arg>--add-modules=java.management,jdk.management</arg>
                 <arg>--add-reads=io.consenso.testkit=java.management,jdk.management</arg>
+                <!-- The tests of the archive encode log entries. -->
+                <arg>--add-exports=io.consenso.api/io.consenso.runtime.proto=io.consenso.testkit</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -91,7 +93,7 @@
           <!-- No other module is built at the same time. -->
           <forkCount>2</forkCount>
           <!-- Tests parse the pictures; the module itself needs no XML. -->
-          <argLine>@{argLine} ${test.jvm} --add-reads io.consenso.testkit=java.xml</argLine>
+          <argLine>@{argLine} ${test.jvm} --add-reads io.consenso.testkit=java.xml --add-exports io.consenso.api/io.consenso.runtime.proto=io.consenso.testkit</argLine>
         </configuration>
       </plugin>
       <plugin>
