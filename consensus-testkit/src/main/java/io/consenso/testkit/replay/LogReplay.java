@@ -9,6 +9,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.Schema;
 import io.consenso.TypedRequest;
 import io.consenso.WaitingTimer;
+import io.consenso.internal.disk.TableCodec;
 import io.consenso.runtime.internal.commandlog.StoredHistory;
 import io.consenso.runtime.internal.history.Archive;
 import io.consenso.runtime.internal.history.Moment;
@@ -18,8 +19,8 @@ import io.consenso.runtime.internal.replay.Replayer;
 import io.consenso.runtime.internal.replay.ValueWatch;
 import io.consenso.runtime.internal.replay.Verdict;
 import io.consenso.spi.ArchiveStore;
+import io.consenso.spi.NamedTable;
 import io.consenso.spi.Storage;
-import io.consenso.spi.TableCodec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,11 +59,13 @@ import org.jspecify.annotations.Nullable;
 public final class LogReplay<C, Q, R, E> implements Closeable {
     private final Replayer replayer;
     private final Schema<C, Q, R, E> schema;
+    private final ReplicatedState machine;
     private final Closeable owned;
 
-    private LogReplay(Replayer replayer, Schema<C, Q, R, E> schema, Closeable owned) {
+    private LogReplay(Replayer replayer, Schema<C, Q, R, E> schema, ReplicatedState machine, Closeable owned) {
         this.replayer = replayer;
         this.schema = schema;
+        this.machine = machine;
         this.owned = owned;
     }
 
@@ -119,7 +122,7 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
      * so a query sees its later commands too. All methods but this one and {@link #steps} continue with the next entry.
      */
     public Optional<Step<C, R, E>> step() {
-        return replayer.step().map(call -> new Step<>(call, schema));
+        return replayer.step().map(call -> new Step<>(call, schema, machine));
     }
 
     /** Returns the remaining steps. Like the other streams, it moves the replay as it is consumed, and must stay sequential. */
@@ -133,8 +136,8 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
      *
      * @throws IllegalArgumentException if the state machine does not have this table
      */
-    public <K, V> Stream<Change<C, R, E, Optional<V>>> writesTo(TableCodec<K, V> table, K key) {
-        return ValueWatch.ofRow(replayer, table, key).map(this::toChange);
+    public <K, V> Stream<Change<C, R, E, Optional<V>>> writesTo(NamedTable<K, V> table, K key) {
+        return ValueWatch.ofRow(replayer, TableCodec.of(machine), table, key).map(this::toChange);
     }
 
     /**
@@ -146,12 +149,13 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
     }
 
     private <T> Change<C, R, E, T> toChange(ValueWatch.Found<T> found) {
-        return new Change<>(new Step<>(found.call(), schema), found.before(), found.after());
+        return new Change<>(new Step<>(found.call(), schema, machine), found.before(), found.after());
     }
 
     /**
      * Runs to the end, or until an outcome differs from the seals in the log. These cover replies, rejections, rows, events
-     * and timers, but no other change of a state in the heap. The last entries may have no seal, and are then not compared.
+     * and timers, but no other change of a state in the heap. The last entries of the log may have no seal, and are then not
+     * compared. Neither is code that only a leader runs: {@code decide}, {@code execute} and the steps of a migration.
      *
      * @throws IllegalStateException if the replay has met no seal, so that nothing was compared
      */
@@ -161,10 +165,10 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
 
     /**
      * Runs this replay and one of another build to the end, or until their steps differ. It needs no seals, and can show both
-     * outcomes. Only the other replay is checked against the seals.
+     * outcomes. A seal that refutes only this build is a difference too.
      *
      * @throws IllegalArgumentException unless the two are at the same entry
-     * @throws IllegalStateException if there is no step to compare
+     * @throws IllegalStateException if there is no step to compare, or the other replay ends earlier
      */
     public Comparison<C> compareWith(LogReplay<?, ?, ?, ?> other) {
         return new Comparison<>(replayer.compareWith(other.replayer), index(), schema.commands());
@@ -247,7 +251,10 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
             return this;
         }
 
-        /** Selects a history of an archive, by the id that {@code consenso verify-backup} shows. By default, it is the one that the group had at the given time, or else the newest. */
+        /**
+         * Selects a history of an archive, by the id that {@code consenso verify-backup} shows. By default, it is the one that
+         * the group had at the time of {@code from} or {@code until}, or else the newest.
+         */
         public Builder history(String id) {
             if (storage != null) {
                 throw new IllegalStateException("only an archive has several histories");
@@ -285,9 +292,9 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
                 RecordedHistory recorded = storage != null
                         ? new StoredHistory(storage, group)
                         : new Archive(opened != null ? opened : Objects.requireNonNull(store))
-                                .history(group, history, from != null ? from : until);
+                                .history(group, history, from != null && from.isTime() ? from : until);
                 return new LogReplay<>(
-                        Replayer.start(recorded, machine, from, until, checksSeals, temporary), schema, owned);
+                        Replayer.start(recorded, machine, from, until, checksSeals, temporary), schema, machine, owned);
             } catch (Throwable t) {
                 try (owned) {
                     throw t;
@@ -306,10 +313,12 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
     public static final class Step<C, R, E> {
         private final RecordedCall call;
         private final Schema<C, ?, R, E> schema;
+        private final ReplicatedState machine;
 
-        private Step(RecordedCall call, Schema<C, ?, R, E> schema) {
+        private Step(RecordedCall call, Schema<C, ?, R, E> schema, ReplicatedState machine) {
             this.call = call;
             this.schema = schema;
+            this.machine = machine;
         }
 
         /** Returns the log entry, which several steps can share. */
@@ -342,9 +351,9 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
             return call.command();
         }
 
-        /** Returns whether a timer has fired the command. */
-        public boolean isTimer() {
-            return call.isTimer();
+        /** Returns the name of the timer that has fired the command, if one has. */
+        public Optional<String> firedTimer() {
+            return call.firedTimer();
         }
 
         /** Returns the reply to a command that was not rejected. */
@@ -371,16 +380,17 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
          * Returns the last value that this step has written to each row of a {@code Table}. A deleted row is empty. The rows of
          * a migration are missing, and those of a deleted range may be; {@link LogReplay#writesTo} finds both.
          */
-        public <K, V> Map<K, Optional<V>> rows(TableCodec<K, V> table) {
+        public <K, V> Map<K, Optional<V>> rows(NamedTable<K, V> table) {
+            TableCodec codec = TableCodec.of(machine);
             Map<K, Optional<V>> rows = new LinkedHashMap<>();
             call.rows().getOrDefault(table.name(), Map.of()).forEach((stored, value) -> {
-                K key = table.keyOf(stored);
-                rows.put(key, value.map(bytes -> table.valueOf(version(), key, bytes)));
+                K key = codec.keyOf(table, stored);
+                rows.put(key, value.map(bytes -> codec.valueOf(table, version(), key, bytes)));
             });
             return rows;
         }
 
-        /** Returns all writes that {@code Effects.digestRow} has got, by table and key. They include indexes and deleted ranges. */
+        /** Returns all writes that {@code Effects.digestRow} has got, by table and key. The names for indexes and ranges may change. */
         public Map<String, Map<Bytes, Optional<Bytes>>> encodedRows() {
             return call.rows();
         }

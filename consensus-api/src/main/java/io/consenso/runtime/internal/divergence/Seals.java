@@ -79,7 +79,7 @@ public final class Seals {
     }
 
     /** Returns whether an outcome up to this entry has no seal yet. */
-    synchronized boolean hasUnsealedUpTo(long index) {
+    public synchronized boolean hasUnsealedUpTo(long index) {
         return !unsealed.isEmpty() && unsealed.element().index() <= index;
     }
 
@@ -153,17 +153,25 @@ public final class Seals {
     /** Compares a seal with the own outcomes. Repeating it changes nothing. Apply lane. */
     void check(Bytes seal) throws MalformedFrameException {
         Mismatch before = guard.mismatch();
-        compare(new SealReader(seal));
+        compare(new SealReader(seal), Long.MAX_VALUE);
         if (!Objects.equals(before, guard.mismatch())) {
             mismatchChanged.run();
         }
     }
 
-    private synchronized void compare(SealReader seal) throws MalformedFrameException {
+    /** Compares the applied entries with a seal that an offline replay will never apply. Apply lane. */
+    public void checkAhead(Bytes seal) throws MalformedFrameException {
+        compare(new SealReader(seal), apply.appliedIndex());
+    }
+
+    private synchronized void compare(SealReader seal, long lastIndex) throws MalformedFrameException {
         long build = seal.build();
         while (seal.hasMore()) {
             SealReader.SealedEntry sealed = seal.entry();
             long index = sealed.index();
+            if (index > lastIndex) {
+                break;
+            }
             int digest = sealed.digest();
             while (!unsealed.isEmpty() && unsealed.element().index() <= index) {
                 dropFirst();

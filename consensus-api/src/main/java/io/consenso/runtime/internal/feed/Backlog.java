@@ -26,6 +26,7 @@ final class Backlog {
     private volatile Place largeBefore = ConsumerPositions.FIRST;
 
     // Apply lane only.
+    private boolean isDisabled;
     private long holdWarningAtNanos = Long.MIN_VALUE;
     private long lossWarningAtNanos = Long.MIN_VALUE;
 
@@ -36,6 +37,10 @@ final class Backlog {
         this.name = name;
         this.host = host;
         this.bytesMax = bytesMax;
+    }
+
+    void disable() {
+        isDisabled = true;
     }
 
     /** Any thread. */
@@ -56,7 +61,7 @@ final class Backlog {
      */
     boolean releases(Place end, long laterBytes) {
         Holder slowest = holder;
-        if (slowest == null || !slowest.handled().isBefore(end)) {
+        if (isDisabled || slowest == null || !slowest.handled().isBefore(end)) {
             return true;
         } else if (laterBytes < bytesMax / 4) {
             return false;

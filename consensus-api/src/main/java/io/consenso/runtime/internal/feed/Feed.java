@@ -147,6 +147,11 @@ public final class Feed {
         dropReleased();
     }
 
+    /** Keeps no events for consumers from now on, because none will run. Apply lane. */
+    public void dropBacklog() {
+        backlog().disable();
+    }
+
     /** Repeats {@link #dropExpired} within an entry that has changed consumers. Apply lane. */
     void dropReleased() {
         store.dropExpired(expiryMillis);

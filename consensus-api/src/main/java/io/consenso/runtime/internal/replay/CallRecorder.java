@@ -33,6 +33,7 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
     private final Map<String, Map<Bytes, Optional<Bytes>>> rows = new TreeMap<>();
     private final Map<String, Optional<WaitingTimer>> timers = new TreeMap<>();
     private final List<Bytes> events = new ArrayList<>();
+    private final Map<Bytes, Integer> changes = new LinkedHashMap<>();
 
     /** @param listener runs after each call, before the state changes again */
     CallRecorder(OfflineReplica replica, Consumer<RecordedCall> listener) {
@@ -116,6 +117,7 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
     @Override
     public void change(Bytes change) {
         digest.change(change);
+        changes.merge(change, 1, Integer::sum);
     }
 
     @Override
@@ -156,22 +158,25 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
 
     private void report(long index, String method, @Nullable Command command, @Nullable Reply reply) {
         rows.replaceAll((table, written) -> Collections.unmodifiableMap(written));
+        boolean isOfTimer = command != null && command.session() == 0;
         var call = new RecordedCall(
                 index,
                 replica.timeMillis(),
                 version,
                 method,
                 Optional.ofNullable(command),
+                isOfTimer ? Optional.of(replica.features().lastFiredTimer()) : Optional.empty(),
                 reply == null || reply.isRejection() ? Optional.empty() : Optional.of(reply.bytes()),
                 reply != null && reply.isRejection() ? Optional.of(reply.bytes().toUtf8()) : Optional.empty(),
                 copy(rows),
                 copy(timers),
-                List.copyOf(events));
+                List.copyOf(events),
+                copy(changes));
         clear();
         listener.accept(call);
     }
 
-    private static <V> Map<String, V> copy(Map<String, V> map) {
+    private static <K, V> Map<K, V> copy(Map<K, V> map) {
         return map.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(map));
     }
 
@@ -180,5 +185,6 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
         rows.clear();
         timers.clear();
         events.clear();
+        changes.clear();
     }
 }

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param version the version of the application after the call
  * @param rows the last value of each written row, by table and key; empty for a deletion
  * @param timers the last value of each timer; empty for a cancelled one
+ * @param changes how often {@code Effects.digest} has got each value
  */
 public record RecordedCall(
         long index,
@@ -28,15 +29,13 @@ public record RecordedCall(
         int version,
         String method,
         Optional<Command> command,
+        Optional<String> firedTimer,
         Optional<Bytes> reply,
         Optional<String> rejection,
         Map<String, Map<Bytes, Optional<Bytes>>> rows,
         Map<String, Optional<WaitingTimer>> timers,
-        List<Bytes> events) {
-    public boolean isTimer() {
-        return command.isPresent() && command.get().session() == 0;
-    }
-
+        List<Bytes> events,
+        Map<Bytes, Integer> changes) {
     /** Describes how another call differs. As in a seal, the text of a rejection and the order of writes do not count. */
     Optional<String> differenceTo(RecordedCall other) {
         if (index != other.index
@@ -45,7 +44,10 @@ public record RecordedCall(
                 || !reply.equals(other.reply)
                 || rejection.isPresent() != other.rejection.isPresent()) {
             return Optional.of(this + ", but the other build has " + other);
-        } else if (rows.equals(other.rows) && timers.equals(other.timers) && events.equals(other.events)) {
+        } else if (rows.equals(other.rows)
+                && timers.equals(other.timers)
+                && events.equals(other.events)
+                && changes.equals(other.changes)) {
             return Optional.empty();
         }
         Map<Object, String> own = effects();
@@ -77,6 +79,7 @@ public record RecordedCall(
         for (int i = 0; i < events.size(); i++) {
             all.put(List.of(i, events.get(i)), "the event " + show(events.get(i)));
         }
+        changes.forEach((change, count) -> all.put(List.of(change, count), "the change " + show(change)));
         return all;
     }
 
@@ -86,7 +89,10 @@ public record RecordedCall(
 
     /** Returns one line. Shows the bytes of what the codecs cannot decode. */
     public String describe(Schema<?, ?, ?, ?> schema) {
-        return "entry " + index + " at " + Instant.ofEpochMilli(timeMillis) + ": " + (isTimer() ? "timer " : "")
+        return "entry " + index + " at " + Instant.ofEpochMilli(timeMillis) + ": "
+                + firedTimer
+                        .map(name -> "timer " + ForeignText.quoted(name) + ": ")
+                        .orElse("")
                 + command.map(given -> show(schema.commands(), given.payload())).orElse(method + "()")
                 + reply.map(bytes -> " -> " + show(schema.replies(), bytes)).orElse("")
                 + rejection.map(text -> " rejected: " + ForeignText.line(text)).orElse("");

@@ -7,10 +7,13 @@ import io.consenso.Command;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.internal.commandlog.StoredHistory;
+import io.consenso.runtime.internal.divergence.SealedIndex;
+import io.consenso.runtime.internal.divergence.Seals;
 import io.consenso.runtime.internal.history.ArchivedHistory;
 import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.RecordedHistory;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Entry;
 import java.io.Closeable;
 import java.io.IOException;
@@ -198,19 +201,58 @@ public final class Replayer implements Closeable {
         while (recorder.verdict().difference().isEmpty() && hasNext(Moment.LATEST)) {
             apply(call -> {});
         }
+        try {
+            checkLaterSeals();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the seals after " + point() + ": " + e.getMessage(), e);
+        }
         return requireEvidence(recorder.verdict(), "no sealed command");
     }
 
-    /** Runs both replays until a call differs, or one of them ends. */
+    /** The seals of the last commands of a replay lie behind its end. Reads on until one has passed that end. */
+    private void checkLaterSeals() throws IOException {
+        Seals seals = replica.features().outcomes().seals();
+        long read = index();
+        long sealed = 0;
+        while (sealed < index()
+                && seals.hasUnsealedUpTo(index())
+                && recorder.verdict().difference().isEmpty()) {
+            List<Entry> later = history.entriesAfter(read);
+            if (later.isEmpty()) {
+                return;
+            }
+            for (Entry entry : later) {
+                read = entry.index();
+                Bytes seal = entry.kind() == Entry.Kind.COMMANDS
+                        ? EntryCodec.decode(entry.payload()).seal()
+                        : Bytes.EMPTY;
+                if (!seal.isEmpty()) {
+                    seals.checkAhead(seal);
+                    sealed = Math.max(sealed, SealedIndex.of(seal));
+                }
+            }
+        }
+    }
+
+    /** Runs both replays until a call differs, or this one ends. */
     public Verdict compareWith(Replayer other) {
         if (other.equals(this) || other.index() != index()) {
             throw new IllegalArgumentException("a comparison needs two replays at the same entry; these are at "
                     + index() + " and " + other.index());
         }
         Verdict verdict = Verdict.NONE;
-        while (hasNext(Moment.LATEST) && other.hasNext(Moment.LATEST)) {
+        while (hasNext(Moment.LATEST)) {
+            if (!other.hasNext(Moment.LATEST)) {
+                throw new IllegalStateException("the other replay ends with " + point()
+                        + ", so the rest cannot be compared; use until() to end this one there");
+            }
             apply(steps::add);
             other.applyChecked(other.steps::add);
+            // Seals also cover what is no step here: earlier entries, and the parts of a migration.
+            if (recorder.verdict().difference().isPresent()
+                    && other.recorder.verdict().difference().isEmpty()) {
+                return recorder.verdict();
+            }
             while (!steps.isEmpty() || !other.steps.isEmpty()) {
                 RecordedCall own = steps.poll();
                 RecordedCall others = other.steps.poll();

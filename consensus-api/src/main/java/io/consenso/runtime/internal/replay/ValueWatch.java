@@ -4,8 +4,9 @@ package io.consenso.runtime.internal.replay;
 
 import io.consenso.Bytes;
 import io.consenso.StateView;
+import io.consenso.internal.disk.TableCodec;
 import io.consenso.runtime.internal.history.Moment;
-import io.consenso.spi.TableCodec;
+import io.consenso.spi.NamedTable;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -57,21 +58,23 @@ public final class ValueWatch<T> {
     }
 
     /** Returns the calls that write a row. */
-    public static <K, V> Stream<Found<Optional<V>>> ofRow(Replayer replayer, TableCodec<K, V> table, K key) {
-        List<Bytes> keys = table.storedKeys(key);
+    public static <K, V> Stream<Found<Optional<V>>> ofRow(
+            Replayer replayer, TableCodec codec, NamedTable<K, V> table, K key) {
+        List<Bytes> keys = codec.storedKeys(table, key);
         Supplier<Optional<Bytes>> reader = () -> replayer.read(
                 StateView.class,
                 view -> keys.stream()
-                        .flatMap(stored -> table.storedValue(view, stored).stream())
+                        .flatMap(stored -> codec.storedValue(view, table.name(), stored).stream())
                         .findFirst());
         return new ValueWatch<>(replayer, reader, call -> writes(call, table.name(), keys))
                 .stream()
                         .map(raw -> new Found<>(
                                 raw.call(),
                                 raw.versionBefore(),
-                                raw.before().map(bytes -> table.valueOf(raw.versionBefore(), key, bytes)),
+                                raw.before().map(bytes -> codec.valueOf(table, raw.versionBefore(), key, bytes)),
                                 raw.after()
-                                        .map(bytes -> table.valueOf(raw.call().version(), key, bytes))));
+                                        .map(bytes ->
+                                                codec.valueOf(table, raw.call().version(), key, bytes))));
     }
 
     /**

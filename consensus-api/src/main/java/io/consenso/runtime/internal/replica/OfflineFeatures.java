@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.replica;
 import io.consenso.DiskState;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.divergence.Outcomes;
+import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import java.io.IOException;
 
@@ -17,6 +18,11 @@ public final class OfflineFeatures implements AutoCloseable {
         var store = new IntactSnapshots(
                 loop.context(), loop.apply().replication().state().feature(DiskState.class));
         features = new Features(loop, store, store.latestOrThrow());
+        features.effects.feed().ifPresent(Feed::dropBacklog);
+    }
+
+    public String lastFiredTimer() {
+        return features.effects.timers().lastFired();
     }
 
     public Outcomes outcomes() {

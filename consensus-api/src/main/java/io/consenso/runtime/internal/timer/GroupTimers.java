@@ -33,6 +33,8 @@ public final class GroupTimers extends LoopTask {
     /** Apply lane only. */
     private boolean hadLeases;
 
+    private String lastFired = "";
+
     public GroupTimers(ReplicaLoop<?> loop, ClockRounds clocks) {
         super(loop);
         apply = loop.apply();
@@ -62,6 +64,11 @@ public final class GroupTimers extends LoopTask {
         return failures;
     }
 
+    /** Returns the name of the timer whose command was applied last. Apply lane. */
+    public String lastFired() {
+        return lastFired;
+    }
+
     /** Applies the commands of the timers that are due. Returns the ordinal of the next command. */
     public int fire(long index, int firstOrdinal, long timeMillis, long seed, Consumer<Timer> onParked) {
         for (int ordinal = firstOrdinal; ; ordinal++) {
@@ -70,6 +77,7 @@ public final class GroupTimers extends LoopTask {
                 return ordinal;
             }
             Command command = new Command(index, ordinal, timeMillis, seed, 0, timer.command());
+            lastFired = timer.name();
             DecodingFailures.clear();
             apply.calls().applyWithoutCaller(command, thrown -> {
                 boolean isParked = isDecodingFailure(timer, thrown) && Format.PARKED_TIMERS.isPartOf(apply.version());

@@ -15,6 +15,7 @@ import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.disk.RowOffers;
+import io.consenso.internal.disk.TableCodec;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.internal.state.batch.ReservedFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.DatabaseMetrics;
@@ -290,6 +291,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
                     .orElse(DatabaseMetrics.CLOSED)
                     .read(metric);
             return Optional.of(type.cast(metrics));
+        } else if (type == TableCodec.class) {
+            return Optional.of(type.cast(new Table.Rows()));
         } else if (type != MigratingState.class) {
             return super.feature(type);
         }

@@ -8,7 +8,8 @@ import io.consenso.StateView;
 import io.consenso.internal.codec.DecodingFailures;
 import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.codec.LegacyEncoding;
-import io.consenso.spi.TableCodec;
+import io.consenso.internal.disk.TableCodec;
+import io.consenso.spi.NamedTable;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.rows.DepthSafeCodec;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
@@ -19,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the keys
  * @param <V> the values
  */
-public final class Table<K, V> implements TableCodec<K, V> {
+public final class Table<K, V> implements NamedTable<K, V> {
     private final String name;
     private final DepthSafeCodec<K> keys;
     private final DepthSafeCodec<V> values;
@@ -194,29 +194,6 @@ public final class Table<K, V> implements TableCodec<K, V> {
         return TableIndex.of(this, name, type, keyOfRow);
     }
 
-    @Override
-    public List<Bytes> storedKeys(K key) {
-        Bytes legacy = Bytes.wrap(LegacyEncoding.callToCompare(() -> encodeKey(key)));
-        return Stream.of(legacy, Bytes.wrap(encodeKey(key))).distinct().toList();
-    }
-
-    @Override
-    public Optional<Bytes> storedValue(StateView view, Bytes storedKey) {
-        return view.feature(TableView.class)
-                .orElseThrow(() -> new IllegalArgumentException("the state machine has no tables"))
-                .get(raw(name), storedKey);
-    }
-
-    @Override
-    public K keyOf(Bytes storedKey) {
-        return keys.decode(storedKey);
-    }
-
-    @Override
-    public V valueOf(int version, K key, Bytes storedValue) {
-        return decodeValue(version, key, storedValue.toArray());
-    }
-
     DepthSafeCodec<K> keyCodec() {
         return keys;
     }
@@ -295,5 +272,31 @@ public final class Table<K, V> implements TableCodec<K, V> {
     @Override
     public String toString() {
         return name;
+    }
+
+    static final class Rows implements TableCodec {
+        @Override
+        public <K> List<Bytes> storedKeys(NamedTable<K, ?> named, K key) {
+            Table<K, ?> table = (Table<K, ?>) named;
+            Bytes legacy = Bytes.wrap(LegacyEncoding.callToCompare(() -> table.encodeKey(key)));
+            return List.of(legacy, Bytes.wrap(table.encodeKey(key)));
+        }
+
+        @Override
+        public Optional<Bytes> storedValue(StateView view, String table, Bytes storedKey) {
+            return view.feature(TableView.class)
+                    .orElseThrow(() -> new IllegalArgumentException("the view has no tables"))
+                    .get(raw(table), storedKey);
+        }
+
+        @Override
+        public <K> K keyOf(NamedTable<K, ?> table, Bytes storedKey) {
+            return ((Table<K, ?>) table).keys.decode(storedKey);
+        }
+
+        @Override
+        public <K, V> V valueOf(NamedTable<K, V> table, int version, K key, Bytes storedValue) {
+            return ((Table<K, V>) table).decodeValue(version, key, storedValue.toArray());
+        }
     }
 }

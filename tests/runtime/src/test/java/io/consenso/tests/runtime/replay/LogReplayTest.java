@@ -11,17 +11,12 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
-import io.consenso.runtime.Replica;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.testkit.machine.DecidingRegisterMachine;
 import io.consenso.testkit.machine.PrimaryRegisterMachine;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.replay.LogReplay;
-import io.consenso.testkit.simulation.SimulatedCluster;
-import io.consenso.testkit.simulation.Simulation;
-import io.consenso.tests.runtime.fixture.EngineTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,86 +26,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Replays what simulated groups have archived. */
 @Tag("slow")
-class LogReplayTest extends EngineTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-
-    private final Simulation simulation = new Simulation(1);
-    private ReplicaOptions.Builder options = ReplicaOptions.builder();
-    private SimulatedCluster<?> cluster;
-
-    @TempDir
-    Path archive;
-
-    @TempDir
-    Path temporary;
-
-    @AfterEach
-    void leavesNoFiles() {
-        simulation.close();
-        assertThat(temporary).isEmptyDirectory();
-    }
-
-    private void start(Supplier<? extends ReplicatedState> machines) {
-        cluster = SimulatedCluster.of(simulation, engine(), 3, machines)
-                .options(peer -> options.archive(archive.toString()).build())
-                .start();
-        rest();
-    }
-
-    private void rest() {
-        simulation.run(Duration.ofSeconds(5));
-    }
-
-    private PeerId leader() {
-        return cluster.awaitLeader(LIMIT);
-    }
-
-    /** Proposes the commands together, and returns their replies. */
-    private List<String> send(String... commands) {
-        var replies = cluster.batch(
-                leader(),
-                Stream.of(commands)
-                        .<Function<Replica, CompletableFuture<Bytes>>>map(
-                                command -> replica -> replica.propose(Bytes.ofUtf8(command)))
-                        .toList());
-        rest();
-        return replies.stream()
-                .map(reply -> reply.isCompletedExceptionally()
-                        ? "rejected"
-                        : cluster.await(reply, LIMIT).toUtf8())
-                .toList();
-    }
-
-    private long applied() {
-        return cluster.status(leader()).appliedIndex();
-    }
-
-    private long snapshot() {
-        long index = cluster.await(cluster.checkpoint(leader()), LIMIT).index();
-        rest();
-        return index;
-    }
-
-    private LogReplay.Builder archived() {
-        return LogReplay.ofArchive(archive.toString(), cluster.name()).temporaryDirectory(temporary);
-    }
-
-    private LogReplay.Builder stored() {
-        return LogReplay.ofStorage(cluster.node(leader()).storage(), cluster.name())
-                .temporaryDirectory(temporary);
-    }
-
+class LogReplayTest extends ArchivedGroupTest {
     @Test
     void stepsHaveWhatTheGroupDid() throws IOException {
         start(Stock::new);
@@ -128,7 +51,9 @@ class LogReplayTest extends EngineTest {
             assertThat(steps.get(1).rejection()).contains("too few");
             assertThat(steps.get(1).encodedRows()).isEmpty();
             assertThat(steps.get(2).timers()).containsOnlyKeys("refill");
-            assertThat(steps).map(LogReplay.Step::isTimer).containsExactly(false, false, false, false, true, true);
+            assertThat(steps)
+                    .map(step -> step.firedTimer().orElse(""))
+                    .containsExactly("", "", "", "", "refill", "lease");
             assertThat(steps).flatMap(LogReplay.Step::events).containsExactly("a=1", "a=101", "a=1101");
             assertThat(replay.query("a")).isEqualTo("1101");
         }
@@ -189,58 +114,6 @@ class LogReplayTest extends EngineTest {
         }
         assertThatThrownBy(() -> archived().from(1_000).start(SCHEMA, new Stock()))
                 .hasMessageContaining("ends with");
-    }
-
-    @Test
-    void reportsTheFirstCommandWithAnotherRow() throws IOException {
-        start(Stock::new);
-        send("add a 1", "add b 1", "add b 2");
-        try (var replay = archived().start(SCHEMA, new Stock("b"))) {
-            var result = replay.compareWithSeals();
-            assertThat(result.command()).contains("add b 1");
-            assertThat(result.difference().orElseThrow()).contains("of items = 2");
-        }
-        try (var replay = archived().start(SCHEMA, new Stock("b"));
-                var old = archived().start(SCHEMA, new Stock())) {
-            var result = replay.compareWith(old);
-            assertThat(result.command()).contains("add b 1");
-            assertThat(result.difference().orElseThrow()).containsSubsequence("of items = 2", "of items = 1");
-        }
-        try (var replay = archived().start(SCHEMA, new Stock("b"))) {
-            assertThatThrownBy(replay::runToEnd).hasMessageContainingAll("add b 1", "ignoringSeals");
-        }
-        try (var replay = archived().ignoringSeals().start(SCHEMA, new Stock("b"))) {
-            replay.runToEnd();
-            assertThat(replay.query("b")).isEqualTo("5");
-        }
-    }
-
-    @Test
-    void anUnsealedTailIsLeftOut() throws IOException {
-        start(Stock::new);
-        send("add a 1");
-        long sealed = applied();
-        send("add b 1");
-        try (var replay = archived().until(sealed + 1).start(SCHEMA, new Stock("b"))) {
-            var result = replay.compareWithSeals();
-            assertThat(replay.query("b")).isEqualTo("2");
-            assertThat(result.difference()).isEmpty();
-            assertThat(result.lastIndex()).isEqualTo(sealed - 1);
-        }
-    }
-
-    @Test
-    void aLogWithoutSealsNeedsTheOtherBuild() throws IOException {
-        options = options.libraryVersion(3);
-        start(Stock::new);
-        send("add a 1");
-        try (var replay = archived().start(SCHEMA, new Stock())) {
-            assertThatThrownBy(replay::compareWithSeals).hasMessageContaining("nothing was compared");
-        }
-        try (var replay = archived().start(SCHEMA, new Stock("a"));
-                var old = archived().start(SCHEMA, new Stock())) {
-            assertThat(replay.compareWith(old).command()).contains("add a 1");
-        }
     }
 
     @Test
