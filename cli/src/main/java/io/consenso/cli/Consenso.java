@@ -77,12 +77,7 @@ public final class Consenso {
     public static void main(String[] args) {
         // A logback.xml in this jar would compete with that of a program that calls execute.
         System.getProperties().putIfAbsent("logback.configurationFile", "logback-consenso.xml");
-        CommandLine line = commandLine(System.getenv());
-        if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
-            // Many containers have no locale. Commands and rows would lose their other characters.
-            line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
-        }
-        System.exit(Arguments.execute(line, args.length == 0 ? new String[] {"--help"} : args));
+        System.exit(Arguments.execute(commandLine(System.getenv()), args.length == 0 ? new String[] {"--help"} : args));
     }
 
     /**
@@ -97,6 +92,10 @@ public final class Consenso {
 
     static CommandLine commandLine(Map<String, String> environment) {
         CommandLine line = new CommandLine(new Consenso());
+        if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
+            // Many containers have no locale. Commands and rows would lose their other characters.
+            line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+        }
         addHelp(line);
         Arguments.addVersion(line.getCommandSpec());
         line.getSubcommands().values().forEach(Consenso::addHelp);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "get",
         description = "Prints the rows or timers with these keys, from a running group or a backup.",
-        modelTransformer = StateCommand.OptionalAddress.class)
+        modelTransformer = ReadingCommand.OptionalAddress.class)
 final class GetCommand extends StateCommand {
     @Parameters(
             arity = "1..*",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "scan",
         description = "Prints rows or timers in the order of their keys, from a running group or a backup.",
-        modelTransformer = StateCommand.OptionalAddress.class)
+        modelTransformer = ReadingCommand.OptionalAddress.class)
 final class ScanCommand extends StateCommand {
     @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Without it, lists the tables and indexes.")
     private String table;

@@ -3,9 +3,7 @@
 package io.consenso.cli;
 
 import io.consenso.ForeignText;
-import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.PartitionsBackup;
-import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.cli.internal.state.BackupState;
 import io.consenso.cli.internal.state.ShownRow;
 import io.consenso.cli.internal.state.StateSource;
@@ -17,22 +15,17 @@ import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
-import picocli.CommandLine.IModelTransformer;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** A command that reads the state of a group or of each partition, from running nodes or from a backup. */
 @NullUnmarked // picocli fills the fields
-abstract class StateCommand extends GroupCommand {
-    @Spec
-    CommandSpec command;
-
+abstract class StateCommand extends ReadingCommand {
     @Option(names = "--index", paramLabel = "NAME", description = "Uses the keys of this index of the table.")
     String index;
 
@@ -49,15 +42,6 @@ abstract class StateCommand extends GroupCommand {
     private Path temporary;
 
     private long printed;
-
-    /** A backup needs no address. */
-    static final class OptionalAddress implements IModelTransformer {
-        @Override
-        public CommandSpec transform(CommandSpec command) {
-            OptionSpec at = command.findOption("--at");
-            return command.remove(at).addOption(at.toBuilder().required(false).build());
-        }
-    }
 
     /** Throws {@link IllegalArgumentException} if the arguments contradict each other. */
     abstract void checkArguments();
@@ -76,54 +60,36 @@ abstract class StateCommand extends GroupCommand {
         return isOutputClosed() ? 0 : rowsMax() - printed;
     }
 
-    final boolean isGiven(String... options) {
-        return Stream.of(options).anyMatch(command.commandLine().getParseResult()::hasMatchedOption);
-    }
-
-    static void require(boolean holds, String problem) {
-        if (!holds) {
-            throw new IllegalArgumentException(problem);
-        }
-    }
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    int run() throws IOException, InterruptedException {
         checkArguments();
         require(!readsTimers || index == null, "timers have no --index");
-        require(
-                backup == null ? command.findOption("--at").getValue() != null : !isGiven("--at"),
-                "name either a running group with --at, or a file with --backup");
-        try {
-            return backup == null ? super.call() : runOnBackup(new BackupFile(backup));
-        } catch (IOError e) {
-            throw new IOException(e.getMessage(), e);
+        require(hasOneSource(backup != null), "name either a running group with --at, or a file with --backup");
+        if (backup == null) {
+            connectAndRead();
+        } else {
+            verifyAndRead();
         }
-    }
-
-    @Override
-    int run(Admin admin) throws IOException {
-        read(StateSource.of(admin), this::show);
         return finish();
     }
 
     @Override
-    int runOnAll(RemotePartitions partitions) throws IOException {
-        for (int number = 0; number < partitions.count() && wanted() > 0; number++) {
-            String group = partitions.group(number);
+    void readRunning(Map<String, Admin> groups) throws IOException {
+        for (String name : groups.keySet()) {
             try {
-                read(StateSource.of(partitions.admin(number)), row -> show(row.in(group)));
+                if (wanted() > 0) {
+                    read(StateSource.of(groups.get(name)), outputOf(name));
+                }
             } catch (CompletionException e) {
-                throw new IOException(group + ": " + ForeignText.reason(e.getCause()), e);
+                throw new IOException(name + ": " + ForeignText.reason(e.getCause()), e);
             }
         }
-        return finish();
     }
 
-    private int runOnBackup(BackupFile file) throws IOException {
+    private void verifyAndRead() throws IOException {
         require(Files.isRegularFile(backup), backup + " is not a file; 'consenso backup' writes one");
         require(temporary == null || Files.isDirectory(temporary), "--temp-dir must name an existing directory");
-        String group = command.findOption("--group").getValue();
-        BackupFile.Content content = file.verify(all -> selection(all, group));
+        BackupFile.Content content = new BackupFile(backup).verify(this::selection);
         if (group != null && content.partitions().isEmpty()) {
             content.groups().get(0).requireGroup(group);
         }
@@ -132,31 +98,24 @@ abstract class StateCommand extends GroupCommand {
             if (all == null) {
                 readBackup(in, this::show);
             } else {
-                boolean readsAll = group == null || group.equals(all.name());
                 all.forEach(
-                        in,
-                        selection(all, group),
-                        (number, header, part) ->
-                                readBackup(part, row -> show(readsAll ? row.in(nameOf(all, number)) : row)));
+                        in, selection(all), (number, header, part) -> readBackup(part, outputOf(all.group(number))));
             }
+        } catch (IOError e) {
+            throw new IOException(e.getMessage(), e);
         }
-        return finish();
     }
 
-    private static BitSet selection(PartitionsBackup all, String group) {
+    private BitSet selection(PartitionsBackup all) {
+        List<String> names =
+                IntStream.range(0, all.count()).mapToObj(all::group).toList();
         BitSet numbers = new BitSet();
-        for (int number = 0; number < all.count(); number++) {
-            numbers.set(number, group == null || group.equals(all.name()) || group.equals(nameOf(all, number)));
-        }
-        require(
-                !numbers.isEmpty(),
-                "the backup has the partitions " + nameOf(all, 0) + " to " + nameOf(all, all.count() - 1) + ", not '"
-                        + group + "'");
+        select(names, "the backup").forEach(name -> numbers.set(names.indexOf(name)));
         return numbers;
     }
 
-    private static String nameOf(PartitionsBackup all, int number) {
-        return new PartitionName(all.name(), number, all.count()).group();
+    private Consumer<ShownRow> outputOf(String name) {
+        return row -> show(name.equals(group) ? row : row.in(name));
     }
 
     private void readBackup(InputStream in, Consumer<ShownRow> output) throws IOException {

@@ -5,11 +5,18 @@ package io.consenso.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.LogPoint;
+import io.consenso.spi.ArchiveStore;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
+import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
@@ -23,6 +30,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -107,23 +116,79 @@ class LogCommandTest {
         assertThat(nodes.run(2, log + " --group=h")).contains("no group 'h', but [g]");
     }
 
+    /** Runs {@code log --follow} until it is closed. */
+    private final class Following implements AutoCloseable {
+        final StringWriter output = new StringWriter();
+        final PrintWriter pipe = new PrintWriter(output, true);
+        final CompletableFuture<Integer> exit;
+
+        Following(Object argument) {
+            exit = CompletableFuture.supplyAsync(
+                    () -> Consenso.commandLine(Map.of("CONSENSO_AT", nodes.address("a")))
+                            .setOut(pipe)
+                            .setErr(pipe)
+                            .execute("log", "-f", argument.toString()),
+                    task -> new Thread(task).start());
+        }
+
+        List<String> await(int lines) {
+            PartitionedNodes.until(
+                    () -> output.toString().chars().filter(c -> c == '\n').count() >= lines);
+            return output.toString().lines().toList();
+        }
+
+        @Override
+        public void close() {
+            pipe.close();
+            pipe.println();
+            assertThat(exit.join()).isEqualTo(Consenso.FAILED);
+        }
+    }
+
     @Test
-    void followsUntilThePipeIsClosed() throws Exception {
+    void followsPartitionsAndTheirArchiveUntilThePipeIsClosed() throws IOException {
+        nodes.options.archive(directory.resolve("archive").toString());
+        nodes.found("a");
+        nodes.writeValues("a");
+        nodes.await(0, "log DIR/archive", nodes.run(0, "log @a --timeout=1m"));
+        try (var running = new Following("--timeout=1m");
+                var archived = new Following(directory.resolve("archive"))) {
+            assertThat(archived.await(40)).isEqualTo(running.await(40));
+            nodes.writeValues("a");
+            List<String> all = nodes.run(0, "log @a --timeout=1m").lines().toList();
+            assertThat(running.await(80)).containsExactlyInAnyOrderElementsOf(all);
+            assertThat(archived.await(80)).containsExactlyInAnyOrderElementsOf(all);
+        }
+    }
+
+    @Test
+    void reportsALostLastSegmentAndTheEndOfAFollowedHistory() throws Exception {
+        nodes.options.archive(directory.resolve("archive").toString()).archiveInterval(Duration.ofMillis(50));
+        GroupIdentity identity;
         try (Node node = node(network())) {
             Replica replica = start(node, "first");
-            StringWriter output = new StringWriter();
-            PrintWriter pipe = new PrintWriter(output, true);
-            CompletableFuture<Integer> exit =
-                    CompletableFuture.supplyAsync(() -> Consenso.commandLine(Map.of("CONSENSO_AT", nodes.address("a")))
-                            .setOut(pipe)
-                            .execute("log", "-f", "--timeout=1m"));
-            PartitionedNodes.until(() -> output.toString().contains("first"));
+            nodes.await(0, "log DIR/archive", "first");
             replica.propose(Bytes.ofUtf8("second")).join();
-            PartitionedNodes.until(() -> output.toString().contains("second"));
-            pipe.close();
-            replica.propose(Bytes.ofUtf8("third")).join();
-            assertThat(exit.get()).isZero();
-            assertThat(output.toString()).hasLineCount(2);
+            nodes.await(0, "log DIR/archive", "second");
+            identity = replica.identity().orElseThrow();
+        }
+        long second =
+                Long.parseLong(nodes.run(0, "log DIR/archive --grep=second").split(" ", -1)[0]);
+        try (ArchiveStore store = ArchiveStore.open(directory.resolve("archive").toString())) {
+            Archive archive = new Archive(store);
+            LogPoint end = archive.history("g", identity).end();
+            archive.writer("g", identity, 1, LONG).heartbeat(end.index(), end.timeMillis());
+            while (archive.history("g", identity).logEnd().index() >= second) {
+                Files.delete(segmentWith(second));
+            }
+            assertThat(nodes.run(1, "log DIR/archive")).containsSubsequence("first", "are missing");
+
+            try (var following = new Following(directory.resolve("archive"))) {
+                assertThat(following.await(2).get(1)).contains("are missing");
+                archive.writer("g", new GroupIdentity(identity.groupId(), 7), end.timeMillis() + 1, LONG);
+                assertThat(following.await(3).get(2)).contains("has a new history");
+                assertThat(following.exit.get()).isEqualTo(Consenso.FAILED);
+            }
         }
     }
 
@@ -143,6 +208,14 @@ class LogCommandTest {
         assertThat(nodes.await(0, "log DIR/archive", all)).isEqualTo(all);
         nodes.stop("a");
         assertThat(nodes.run(0, "log --data=DIR/a")).isEqualTo(all);
+
+        try (Stream<Path> histories = Files.list(directory.resolve("archive/histories"))) {
+            Files.delete(histories
+                    .filter(file -> file.getFileName().toString().contains("of"))
+                    .findAny()
+                    .orElseThrow());
+        }
+        assertThat(nodes.run(1, "log DIR/archive")).contains("only 3 of the 4 partitions");
     }
 
     @Test
@@ -175,6 +248,22 @@ class LogCommandTest {
         assertThat(nodes.run(1, old)).containsSubsequence("first", "cannot read", "are missing", "third");
         Files.delete(segment);
         assertThat(nodes.run(1, old)).containsSubsequence("first", "are missing", "third");
+    }
+
+    @Test
+    void reportsAHoleInAStoredLog() throws IOException {
+        nodes.engine = Paxos.engine();
+        try (Node node = node(network())) {
+            start(node, "first");
+        }
+        try (RocksStorage storage = RocksStorage.openExisting(directory.resolve("a"))) {
+            long last = storage.log("g").lastIndex();
+            Entry entry = storage.log("g").entries(last, last + 1, 1).get(0);
+            List<Entry> later = List.of(new Entry(last + 2, entry.epoch(), entry.kind(), entry.payload()));
+            storage.write(List.of(new Storage.GroupBatch(
+                    "g", new Log.Batch(Optional.empty(), OptionalLong.empty(), later, Optional.empty()))));
+        }
+        assertThat(nodes.run(1, "log --data=DIR/a")).containsSubsequence("first", "has a hole");
     }
 
     private Path segmentWith(long index) throws IOException {

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.consenso.Addresses;
 import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.CommandContext;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.Schema;
 import io.consenso.cli.internal.PartitionName;
 import io.consenso.forwarding.ForwardingState;
 import io.consenso.partitions.Partitions;
@@ -20,6 +23,9 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.storage.rocksdb.state.RocksStateMachine;
+import io.consenso.storage.rocksdb.state.Table;
+import io.consenso.storage.rocksdb.state.Tables;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import io.consenso.transport.netty.TlsOptions;
@@ -47,6 +53,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.PlainTableConfig;
 
 /** Runs {@code get} and {@code scan} on real nodes, and on their backups. */
 @Tag("process")
@@ -290,7 +298,11 @@ final class StateCommandsTest {
         write("sell aida 1");
         assertThat(run(0, "scan seats").lines()).containsExactly("aida,1" + SOLD);
 
+        assertThat(run(0, "log")).hasLineCount(1).contains("sell aida 1");
+
         Replica.closeAll(replicas.subList(1, 3));
+        nodes.remove(2).close();
+        assertThat(run(Consenso.FAILED, "log --data=DIR/c")).contains("a witness stores no commands");
         String survivor = Addresses.format(peers.get(PeerId.of("a")));
         assertThat(run(Consenso.FAILED, "scan seats --timeout=1 --at=" + survivor))
                 .doesNotContain("aida");
@@ -319,7 +331,8 @@ final class StateCommandsTest {
             assertThat(rows("get seats aida,1")).containsExactly(second + "  aida,1" + FREE);
             assertThat(rows("scan seats --group " + second)).isEqualTo(freeSeats("aida", 2));
             assertThat(rows("scan")).hasSize(6);
-            assertThat(onBackup(Consenso.USAGE, "scan --group other")).contains(first + " to " + second);
+            assertThat(onBackup(Consenso.USAGE, "scan --group other"))
+                    .contains("no group 'other'", first + ", " + second);
         }
     }
 
@@ -338,8 +351,72 @@ final class StateCommandsTest {
     }
 
     @Test
+    void showsTheLogAroundASnapshotAndFailsIfTheOutputIsLost() throws IOException {
+        start(1, replica -> {});
+        write("sell aida 1");
+        replicas.get(0).checkpoint().join();
+        write("sell aida 2");
+        for (String line : List.of("scan seats", "get seats aida,1", "log")) {
+            PrintWriter full = new PrintWriter(new StringWriter());
+            full.close();
+            assertThat(Consenso.commandLine(environment).setOut(full).execute(line.split(" ", -1)))
+                    .as(line)
+                    .isEqualTo(Consenso.FAILED);
+        }
+        environment.remove("CONSENSO_GROUP");
+        assertThat(run(0, "scan seats")).hasLineCount(2);
+        List<String> all = run(0, "log").lines().toList();
+        assertThat(all).hasSize(2);
+        String since = " --since=" + all.get(1).split(" ", -1)[0];
+        assertThat(run(0, "log" + since).lines()).containsExactly(all.get(1));
+        nodes.remove(0).close();
+        assertThat(run(0, "log --data=DIR/a" + since)).hasLineCount(1).contains("sell aida 2");
+    }
+
+    /** Has a plain table, and a timer that cannot decode its row. */
+    private static final class Unusual extends RocksStateMachine<String, Bytes, String, Bytes> {
+        private static final Table<String, String> PLAIN = Table.of("plain", Codec.UTF8, Codec.UTF8);
+
+        Unusual() {
+            super(Schema.of(Codec.UTF8, Codec.UTF8), PLAIN);
+        }
+
+        @Override
+        protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+            options.useCappedPrefixExtractor(1).setTableFormatConfig(new PlainTableConfig());
+        }
+
+        @Override
+        protected String apply(String command, Tables tables, CommandContext<String, Bytes> context) {
+            if (command.equals("fire")) {
+                return tables.get(Table.of("plain", Codec.UTF8, Codec.LONG), "key")
+                        .toString();
+            }
+            tables.put(PLAIN, "key", command);
+            context.schedule("timer", 1, "fire");
+            return "";
+        }
+    }
+
+    @Test
+    void showsAParkedTimerAndNeverTakesAPlainTableForEmpty() throws IOException {
+        start(1, replica -> replica.stateMachine(new Unusual()));
+        write("value");
+        PartitionedNodes.until(() -> !run(0, "scan --timers").contains("Z "));
+        assertThat(run(0, "scan --timers").lines()).containsExactly("timer  parked  fire");
+        run(0, "backup DIR/backup");
+        assertThat(run(0, "get plain key").lines()).containsExactly("key  value");
+        assertThat(run(Consenso.FAILED, "scan plain")).contains("with a plain table");
+        assertThat(onBackup(Consenso.FAILED, "get plain key"))
+                .contains("tuneTable")
+                .doesNotContain("--temp-dir");
+    }
+
+    @Test
     void refusesContradictoryArguments() {
         assertThat(run(Consenso.USAGE, "scan")).contains("either a running group");
+        assertThat(run(Consenso.USAGE, "scan seats --backup DIR --prefix " + (char) 0xFFFD))
+                .contains("LC_ALL");
         assertThat(run(Consenso.USAGE, "get seats")).contains("at least one key");
         assertThat(run(Consenso.USAGE, "scan seats --timers")).contains("either a table or --timers");
         assertThat(run(Consenso.USAGE, "scan --timers --from a")).contains("need a table");

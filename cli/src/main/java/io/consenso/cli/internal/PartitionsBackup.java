@@ -134,7 +134,7 @@ public record PartitionsBackup(String name, int count) {
         return header;
     }
 
-    private String group(int number) {
+    public String group(int number) {
         return new PartitionName(name, number, count).group();
     }
 

@@ -7,7 +7,6 @@ import io.consenso.runtime.internal.commandlog.LoggedCommand;
 import io.consenso.runtime.internal.history.Moment;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** A command as text and as JSON. */
 public record LogLine(GroupLog log, LoggedCommand command) {
@@ -27,15 +26,11 @@ public record LogLine(GroupLog log, LoggedCommand command) {
 
     private String content() {
         return (command.isUpdate() ? "update: " : "")
-                + kvText().orElseGet(() -> ShownBytes.of(command.payload()).text())
+                + ShownBytes.of(command.payload()).text()
                 + command.decision()
                         .map(value -> "  decision: " + ShownBytes.of(value).text())
                         .orElse("")
                 + command.rejection().map(reason -> "  rejected: " + reason).orElse("");
-    }
-
-    private Optional<String> kvText() {
-        return log.isKv() ? KvText.of(command.payload()) : Optional.empty();
     }
 
     public Map<String, Object> json() {
@@ -49,7 +44,6 @@ public record LogLine(GroupLog log, LoggedCommand command) {
         row.put("confirmed", isCommitted());
         row.put("encoding", payload.encoding());
         row.put(command.isUpdate() ? "update" : "command", payload);
-        kvText().ifPresent(text -> row.put("text", text));
         command.decision().map(ShownBytes::of).ifPresent(decision -> {
             row.put("decisionEncoding", decision.encoding());
             row.put("decision", decision);

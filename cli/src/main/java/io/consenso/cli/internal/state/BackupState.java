@@ -3,6 +3,7 @@
 package io.consenso.cli.internal.state;
 
 import io.consenso.Bytes;
+import io.consenso.ForeignText;
 import io.consenso.WaitingTimer;
 import io.consenso.runtime.internal.scan.UnpackedSnapshot;
 import io.consenso.storage.rocksdb.DurableFiles;
@@ -37,7 +38,11 @@ public final class BackupState implements StateSource, Closeable {
             files = CopiedState.isIn(directory) ? new CopiedState(directory) : null;
         } catch (IOException e) {
             delete();
-            throw new IOException("cannot unpack the backup in " + parent + " (--temp-dir): " + e.getMessage(), e);
+            throw new IOException(
+                    ForeignText.reason(e).contains("Bad table magic number")
+                            ? "the files of this backup need your tuneTable; restore it, and read the running group"
+                            : "cannot unpack the backup in " + parent + " (--temp-dir): " + e.getMessage(),
+                    e);
         } catch (RuntimeException | Error e) {
             delete();
             throw e;

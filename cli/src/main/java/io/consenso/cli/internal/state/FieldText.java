@@ -88,7 +88,9 @@ record FieldText(String name, String shape, List<String> constants, boolean isWh
 
     /** Returns the text itself if it can be typed so, and otherwise a string of JSON. */
     private static String word(String text) {
-        boolean fitsLocale = Charset.defaultCharset().newEncoder().canEncode(text);
+        // The commands refuse an argument with the replacement character.
+        boolean fitsLocale = text.indexOf(0xFFFD) < 0
+                && Charset.defaultCharset().newEncoder().canEncode(text);
         if (fitsLocale && isVisible(text) && !AMBIGUOUS.matcher(text).find()) {
             return text;
         }

@@ -110,6 +110,7 @@ public final class CommandReader {
             sessions = null;
             ahead = null;
         } else if (page.getPayloadsCount() == 0) {
+            notices.incomplete("the log has a hole after entry " + index + ", so later entries are not shown");
             end = index;
         }
         entries.addAll(page.getPayloadsList());

@@ -5,9 +5,12 @@ package io.consenso.runtime.internal.commandlog;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.GroupIdentity;
+import io.consenso.runtime.internal.history.Archive;
 import io.consenso.runtime.internal.history.ArchiveDamageException;
 import io.consenso.runtime.internal.history.ArchivedHistory;
 import io.consenso.runtime.internal.history.LogGap;
+import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.RecordedHistory;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogPage;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The log of a running group, of a stopped node or in an archive. Not thread-safe. */
 public abstract class LogSource {
@@ -34,9 +38,11 @@ public abstract class LogSource {
         return new Stored(history);
     }
 
-    /** Reads an archive. A segment that is longer than a page is fetched several times. */
-    public static LogSource archived(ArchivedHistory history, long pageBytesMax) {
-        return new Archived(history, pageBytesMax);
+    /** Reads the history that {@link Archive} chooses. A segment that is longer than a page is fetched several times. */
+    public static LogSource archived(
+            Archive archive, String group, Optional<String> choice, Moment until, long pageBytesMax)
+            throws IOException {
+        return new Archived(archive, archive.history(group, choice, until), choice.isPresent(), pageBytesMax);
     }
 
     /** Returns an index after which the log has no entry at present. */
@@ -78,17 +84,34 @@ public abstract class LogSource {
     }
 
     private static final class Archived extends LogSource {
+        private final Archive archive;
         private final ArchivedHistory history;
+        private final boolean isNamed;
         private final long pageBytesMax;
+        private @Nullable List<GroupIdentity> others;
 
-        Archived(ArchivedHistory history, long pageBytesMax) {
+        Archived(Archive archive, ArchivedHistory history, boolean isNamed, long pageBytesMax) {
+            this.archive = archive;
             this.history = history;
+            this.isNamed = isNamed;
             this.pageBytesMax = pageBytesMax;
         }
 
         @Override
         long end(LogNotices notices) throws IOException {
-            return history.end().index();
+            if (!isNamed) {
+                List<GroupIdentity> found = archive.histories(history.group()).stream()
+                        .map(ArchivedHistory::identity)
+                        .filter(other -> !other.equals(history.identity()))
+                        .toList();
+                if (others != null && !others.containsAll(found)) {
+                    throw new IOException(history.group() + " has a new history; run the command again");
+                } else if (others == null && !found.isEmpty()) {
+                    notices.note("this is history " + history.identity() + "; --history selects another: " + found);
+                }
+                others = found;
+            }
+            return LogGap.expectedEnd(history);
         }
 
         @Override
