@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,10 +80,15 @@ abstract class ArchiveFixture {
     }
 
     static long finish(SnapshotUpload upload, String... files) throws IOException {
-        for (int steps = 0; !upload.step(source(files)); steps++) {
+        AtomicLong bytes = new AtomicLong();
+        SnapshotUpload.Source counted = (offset, length) -> {
+            bytes.addAndGet(length);
+            return source(files).read(offset, length);
+        };
+        for (int steps = 0; !upload.step(counted); steps++) {
             assertThat(steps).isLessThan(100);
         }
-        return upload.uploadedBytes();
+        return bytes.get();
     }
 
     long snapshot(long index, String... files) throws IOException {

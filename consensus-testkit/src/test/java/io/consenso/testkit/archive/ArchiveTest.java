@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.history.ArchiveDamageException;
-import io.consenso.runtime.internal.history.ArchivedHistory;
 import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.SnapshotUpload;
@@ -229,9 +228,13 @@ class ArchiveTest extends ArchiveFixture {
 
     @Test
     void aHistoryWithoutItsFirstSnapshotPointsToEarlierOnes() throws IOException {
-        ArchivedHistory empty =
-                archive.writer("kv", RESTORED, 60_000, RETENTION).history();
-        assertThatThrownBy(() -> empty.locate(Moment.LATEST)).hasMessageEndingWith("lists earlier histories");
+        writer = archive.writer("kv", RESTORED, 60_000, RETENTION);
+        history = writer.history();
+        assertThatThrownBy(() -> history.locate(Moment.LATEST)).hasMessageEndingWith("lists earlier histories");
+        append(61, 70);
+        assertThatThrownBy(() -> history.locate(Moment.LATEST)).hasMessageEndingWith("lists earlier histories");
+        snapshot(80, "state");
+        assertThatThrownBy(() -> history.locate(Moment.ofIndex(70))).hasMessageContaining("restored is " + at(80));
     }
 
     /** Users store this format, so never change the sample. */

@@ -209,8 +209,10 @@ class RetentionTest extends ArchiveFixture {
             }
         };
         var reader = new Archive(server).history("kv", FIRST);
-        assertThat(reader.logEnd()).isEqualTo(at(20_040));
+        assertThat(reader.locate(Moment.ofTime(20_035_500))).isEqualTo(at(20_035));
+        append(20_091, 20_095);
+        assertThat(reader.locate(Moment.LATEST)).isEqualTo(at(20_095));
         history = reader;
-        assertThat(ranges()).containsExactly("20020-20040", "20090-20090");
+        assertThat(ranges()).containsExactly("20020-20040", "20090-20095");
     }
 }

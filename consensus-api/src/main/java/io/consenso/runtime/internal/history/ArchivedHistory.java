@@ -51,10 +51,7 @@ public final class ArchivedHistory implements RecordedHistory {
     public List<Entry> entriesAfter(long index) throws IOException {
         List<Entry> entries = log.entriesAfter(index);
         if (entries.isEmpty()
-                && Math.max(
-                                heartbeat().index(),
-                                lastPoint(new LogPoint(index, 0), Moment.LATEST).index())
-                        > index) {
+                && Math.max(heartbeat().index(), endFrom(new LogPoint(index, 0)).index()) > index) {
             // The entry may have arrived in the meantime.
             entries = log.entriesAfter(index);
             if (entries.isEmpty()) {
@@ -79,7 +76,7 @@ public final class ArchivedHistory implements RecordedHistory {
 
     /** Returns the last entry in a segment or a snapshot, or {@link LogPoint#ZERO}. A gap may precede it. */
     public LogPoint end() throws IOException {
-        return lastPoint(LogPoint.ZERO, Moment.LATEST);
+        return endFrom(LogPoint.ZERO);
     }
 
     /** Returns the time up to which the group is known to have had no entry after {@link #end}. */
@@ -98,7 +95,11 @@ public final class ArchivedHistory implements RecordedHistory {
     public LogPoint locate(Moment moment) throws IOException {
         // First, so that a heartbeat does not vouch for entries that arrive during the search.
         LogPoint heartbeat = heartbeat();
-        LogPoint point = lastPoint(LogPoint.ZERO, moment);
+        LogPoint snapshot = lastSnapshot(moment);
+        if (snapshot.index() == 0 && !log.beginsWithin(Long.MAX_VALUE)) {
+            throw unreachable(moment, snapshot, "the archive begins later");
+        }
+        LogPoint point = log.lastEnd(snapshot, moment);
         try {
             while (point.index() < moment.index()) {
                 List<Entry> entries = entriesAfter(point.index());
@@ -123,19 +124,19 @@ public final class ArchivedHistory implements RecordedHistory {
             }
         } catch (ArchiveDamageException e) {
             if (point.index() == 0 || point.timeMillis() != moment.timeMillis()) {
-                throw unreachable(moment, point, e);
+                throw unreachable(moment, point, String.valueOf(e.getMessage()));
             }
         }
         return point;
     }
 
-    private IOException unreachable(Moment moment, LogPoint reached, ArchiveDamageException cause) throws IOException {
+    private IOException unreachable(Moment moment, LogPoint reached, String cause) throws IOException {
         Optional<LogPoint> last = lastListed(reached);
         List<Manifest> snapshots = Manifest.list(this);
         String earlier = identity.historyId() == 0 ? "" : "; verify-backup lists earlier histories";
         String advice;
         if (last.isPresent()) {
-            advice = cause.getMessage() + "; the last moment that can be restored is " + last.get();
+            advice = cause + "; the last moment that can be restored is " + last.get();
         } else if (snapshots.isEmpty()) {
             advice = "the archive has neither a snapshot nor the beginning of the log" + earlier;
         } else {
@@ -163,8 +164,9 @@ public final class ArchivedHistory implements RecordedHistory {
         return Optional.of(point.index() < limit.index() ? point : limit).filter(last -> last.index() > 0);
     }
 
-    private LogPoint lastPoint(LogPoint from, Moment moment) throws IOException {
-        return log.lastEnd(from.max(lastSnapshot(moment)), moment);
+    /** Begins at a snapshot, because some servers end a listing early among the emptied folders of the expired log. */
+    private LogPoint endFrom(LogPoint from) throws IOException {
+        return log.lastEnd(from.max(lastSnapshot(Moment.LATEST)), Moment.LATEST);
     }
 
     private LogPoint lastSnapshot(Moment moment) throws IOException {

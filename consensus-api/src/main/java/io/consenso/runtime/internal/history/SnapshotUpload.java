@@ -25,7 +25,6 @@ public final class SnapshotUpload {
     private long doneBytes;
     private long offset;
     private int checksum;
-    private long uploadedBytes;
 
     /** The content of a snapshot: all its parts, one after the other. */
     public interface Source {
@@ -81,16 +80,10 @@ public final class SnapshotUpload {
         history.chunks.put(own.chunkAt(offset), chunk);
         checksum = joined;
         offset += chunk.length();
-        uploadedBytes += chunk.length();
         if (isLast) {
             finish(own);
         }
         return false;
-    }
-
-    /** Returns how many bytes of content the steps have sent. */
-    public long uploadedBytes() {
-        return uploadedBytes;
     }
 
     private void finish(StoredPart stored) {
