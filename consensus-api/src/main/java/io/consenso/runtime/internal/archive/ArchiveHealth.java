@@ -26,12 +26,16 @@ final class ArchiveHealth {
         this.context = context;
     }
 
-    /** Takes the result of a check. The wait for the first snapshot of a history is normal, and counts as no gap. */
+    /** Sets whether the archive should begin with entry 1. If not, the wait for its first snapshot counts as no gap. */
+    void expectFirstEntry(boolean isExpected) {
+        wasRestorable = isExpected;
+    }
+
     void checked(LogPoint restorable, boolean hasGap) {
         wasRestorable |= restorable.index() > 0;
         if (hasGap && wasRestorable && gap.isEmpty()) {
             String text = restorable.index() == 0
-                    ? "the archive has lost its objects, and has a gap until a new snapshot is archived"
+                    ? "the archive has a gap until a new snapshot is archived: it has lost its objects or never got them"
                     : "the archive has a gap after " + restorable + ", until a new snapshot is archived";
             gap = Optional.of(text);
             gaps.incrementAndGet();

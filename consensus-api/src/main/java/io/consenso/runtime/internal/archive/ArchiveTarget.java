@@ -6,12 +6,14 @@ import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.clock.GroupClock;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.ArchiveDamageException;
 import io.consenso.runtime.internal.history.HistoryWriter;
 import io.consenso.runtime.internal.history.LogCoverage;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.spi.ArchiveStore;
+import io.consenso.spi.Entry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +42,17 @@ record ArchiveTarget(ReplicaContext context, Archive archive, GroupIdentity iden
     HistoryWriter register() throws IOException {
         return archive.writer(
                 context.group(), identity, beganMillis, context.options().archiveRetention());
+    }
+
+    /** Returns whether the archive has other content at the index of this entry. Epochs differ between members. */
+    boolean contradicts(Entry own) throws IOException {
+        try {
+            List<Entry> archived = archive.history(context.group(), identity).entriesAfter(own.index() - 1);
+            return !archived.isEmpty() && !archived.get(0).payload().equals(own.payload());
+        } catch (ArchiveDamageException e) {
+            // A gap or a damaged segment must not keep later entries out.
+            return false;
+        }
     }
 
     LogCoverage coverage() {

@@ -13,6 +13,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.clock.GroupClock;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.divergence.DigestComparison;
 import io.consenso.runtime.internal.divergence.DivergenceGuard;
 import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.runtime.internal.node.HealthProblems;
@@ -46,7 +47,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private final ReplicaContext context;
     private final Host host;
     private final Snapshots snapshots;
-    private final DivergenceGuard guard;
+    private final DigestComparison digests;
     private final GroupClock clock;
     private final Supplier<Version> inEffect;
     private final SharedArchives.Shared shared;
@@ -55,6 +56,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private final Job logJob;
     private final Job snapshotJob;
     private final long batchBytes;
+    private volatile long floorAtStart;
     private volatile @Nullable Copiers copiers;
     private LogCopier.Result copied = new LogCopier.Result(LogPoint.ZERO, 0);
     private long logBytes;
@@ -72,18 +74,19 @@ public final class Archiver extends LoopTask implements MetricSource {
     private Archiver(
             ReplicaLoop<?> loop,
             Snapshots snapshots,
-            DivergenceGuard guard,
+            DigestComparison digests,
             GroupClock clock,
             Supplier<Version> inEffect) {
         super(loop);
         this.snapshots = snapshots;
-        this.guard = guard;
+        this.digests = digests;
         this.clock = clock;
         this.inEffect = inEffect;
         version = inEffect.get().application();
         context = loop.context();
         host = context.node().host();
         batchBytes = LogCopier.batchBytes(context);
+        floorAtStart = loop.log().tail().floor().index();
         schedule = new LogSchedule(context.options().archiveInterval(), host.nanoTime());
         health = new ArchiveHealth(context);
         snapshots.setArchivedIndex(0);
@@ -96,14 +99,14 @@ public final class Archiver extends LoopTask implements MetricSource {
     public static Optional<Archiver> of(
             ReplicaLoop<?> loop,
             Snapshots snapshots,
-            DivergenceGuard guard,
+            DigestComparison digests,
             GroupClock clock,
             Supplier<Version> inEffect) {
         ReplicaOptions options = loop.context().options();
         boolean isWanted =
                 options.archive().isPresent() || options.archiveStore().isPresent();
         return isWanted && loop.setup().kind().hasState()
-                ? Optional.of(new Archiver(loop, snapshots, guard, clock, inEffect))
+                ? Optional.of(new Archiver(loop, snapshots, digests, clock, inEffect))
                 : Optional.empty();
     }
 
@@ -130,9 +133,11 @@ public final class Archiver extends LoopTask implements MetricSource {
     protected void afterPoll(Progress progress, long nowNanos) {
         // Not the applied index: a fetched snapshot moves that past entries that were never committed.
         schedule.observe(loop.isLeader(), progress.commitIndex(), nowNanos);
-        if (!guard.isUndisputed() || guard.isOverruled()) {
-            trustedAfter = Math.max(trustedAfter, progress.commitIndex());
-        }
+        DivergenceGuard guard = digests.outcomes().guard();
+        boolean differs = !guard.isUndisputed() || guard.isOverruled();
+        // That a fetched state agrees with the peers says nothing about the one that it has replaced.
+        long replacedTo = loop.log().stored().copiedAt() - 1;
+        trustedAfter = Math.max(trustedAfter, differs ? progress.commitIndex() : replacedTo);
         if (inEffect.get().application() > version) {
             version = inEffect.get().application();
             raisedAt = loop.apply().appliedIndex();
@@ -141,13 +146,22 @@ public final class Archiver extends LoopTask implements MetricSource {
             ArchiveTarget.of(loop, shared.store, clock).ifPresent(this::begin);
         }
         Copiers known = copiers;
-        if (known != null && nowNanos >= roundAt()) {
+        if (known == null) {
+            return;
+        }
+        if (context.space().isLow()) {
+            // Not on a worker of the archive, because all of them may hang.
+            known.snapshots()
+                    .replacedUpload()
+                    .ifPresent(upload -> loop.apply().lane().defer(upload::close));
+        }
+        if (nowNanos >= roundAt()) {
             LogCopier.Round round = schedule.begin(idleAtMillis(), nowNanos);
             LogCopier.Result before = copied;
             logBytesAtRound = logBytes;
             logJob.run(() -> isClosed ? before : known.log().run(round), result -> onRound(known, result));
         }
-        if (known != null && nowNanos >= snapshotJob.beginsAt(snapshotAtNanos)) {
+        if (nowNanos >= snapshotJob.beginsAt(snapshotAtNanos)) {
             SnapshotCopier.Facts facts = facts();
             snapshotJob.run(() -> known.snapshots().step(facts), this::onSnapshotStep);
         }
@@ -160,6 +174,8 @@ public final class Archiver extends LoopTask implements MetricSource {
         // A restored snapshot belongs to the previous history.
         long restored = context.identity().backupIndex();
         trustedAfter = Math.max(trustedAfter, restored);
+        floorAtStart = Math.max(floorAtStart, restored);
+        health.expectFirstEntry(floorAtStart == 0);
         if (restored > 0
                 && loop.isLeader()
                 && snapshots.demand().covering(restored + 1).isEmpty()) {
@@ -176,13 +192,18 @@ public final class Archiver extends LoopTask implements MetricSource {
     }
 
     private SnapshotCopier.Facts facts() {
-        return new SnapshotCopier.Facts(copied, logBytes, raisedAt, trustedAfter, schedule.isWriter(host.nanoTime()));
+        // An archive that is ahead of its leader has another writer.
+        boolean isOvertaken =
+                loop.isLeader() && copied.end().index() > loop.progress().commitIndex();
+        boolean isWriter = schedule.isWriter(host.nanoTime()) && !isOvertaken;
+        return new SnapshotCopier.Facts(copied, logBytes, raisedAt, trustedAfter, digests.confirmedIndex(), isWriter);
     }
 
     private void onRound(Copiers known, LogCopier.Result result) {
         long now = host.nanoTime();
         copied = result;
-        snapshots.setArchivedIndex(result.end().index());
+        // The last archived entry stays, so that the next writer can compare it.
+        snapshots.setArchivedIndex(result.end().index() - 1);
         if (schedule.reached(result.end().index(), now)
                 && loop.progress().leader().isPresent()) {
             String text = "copies entries that the leader has not archived. If this goes on, give all members the same"
@@ -197,7 +218,12 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     private void onSnapshotStep(SnapshotCopier.Next next) {
         long now = host.nanoTime();
-        if (next == SnapshotCopier.Next.AFTER_LOCAL_SNAPSHOT && loop.apply().appliedIndex() > trustedAfter) {
+        // The state machine of such a replica may write empty snapshots.
+        boolean reliesOnLog = context.implied().postponesSnapshots()
+                && snapshots.store().latest().isEmpty();
+        if (next == SnapshotCopier.Next.AFTER_LOCAL_SNAPSHOT
+                && !reliesOnLog
+                && loop.apply().appliedIndex() > trustedAfter) {
             snapshots.demand().take();
         }
         snapshotAtNanos = switch (next) {
@@ -229,8 +255,19 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     /** Returns whether this replica has dropped entries that it should have copied. */
     private boolean hasDroppedBacklog() {
-        long floor = loop.log().tail().floor().index();
-        return schedule.owes() && schedule.archived() > 0 && schedule.archived() < floor;
+        return schedule.owes() && backlogFrom() < loop.log().tail().floor().index();
+    }
+
+    private long backlogFrom() {
+        return schedule.archived() > 0 ? schedule.archived() : floorAtStart;
+    }
+
+    /**
+     * Returns whether the log must outlast a stop. Multi-Paxos drops it at the start if a snapshot is ahead of the stored
+     * watermark, as the one of a closing replica often is. Any thread.
+     */
+    public boolean hasBacklog() {
+        return schedule.isBehind(logJob.isFailing(), host.nanoTime());
     }
 
     /** Returns what an operator should know. Any thread. */
@@ -246,7 +283,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         }
         failure().ifPresent(texts::add);
         if (hasDroppedBacklog()) {
-            texts.add("the log is compacted, so the archive may get a gap after entry " + schedule.archived());
+            texts.add("the log is compacted, so the archive may get a gap after entry " + backlogFrom());
         }
         health.gap().ifPresent(texts::add);
         return texts.stream().reduce((first, second) -> first + "; " + second);

@@ -32,6 +32,9 @@ final class LogCopier {
     /** The end that the last listing has shown. The next one begins there, so it also finds objects that have vanished. */
     private long listedIndex;
 
+    /** The last entry that is known to be the same in the archive and in the local log. */
+    private long comparedIndex;
+
     private LogPoint localSnapshot = LogPoint.ZERO;
     private long jumps;
     private boolean hasFailed;
@@ -78,14 +81,31 @@ final class LogCopier {
             end = localSnapshot();
             listedIndex = end.index();
         }
+        if (end != null) {
+            requireSameEntry(Math.min(end.index(), round.copyTo()));
+        }
         if (end != null && end.index() < round.copyTo()) {
             end = writer().append(end, read(end.index() + 1, round.copyTo()));
+            comparedIndex = end.index();
         }
         if (end != null && end.index() == round.copyTo() && round.idleAtMillis().isPresent()) {
             writer().heartbeat(end.index(), round.idleAtMillis().getAsLong());
         }
         hasFailed = false;
         return new Result(end == null ? LogPoint.ZERO : end, jumps);
+    }
+
+    /** A copy of the data directories has the ids of the original, so only the entries tell the two apart. */
+    private void requireSameEntry(long index) throws IOException {
+        if (index > Math.max(comparedIndex, log.floor().index())) {
+            Entry own = read(index, index).get(0);
+            if (target.contradicts(own)) {
+                throw new IOException(
+                        "the archive has another entry " + index + ", so this group or another one runs on"
+                                + " a copy of the data directories; give this group a new location");
+            }
+            comparedIndex = index;
+        }
     }
 
     private Optional<LogPoint> findEnd() throws IOException {

@@ -28,6 +28,7 @@ final class PinnedUpload {
     private long chunkOffset;
     private long furthestOffset;
     private int failures;
+    private volatile boolean isClosed;
 
     PinnedUpload(HistoryWriter writer, LogPoint point, PinnedSnapshot pinned) {
         this.writer = writer;
@@ -79,12 +80,17 @@ final class PinnedUpload {
         }
     }
 
-    /** Returns false if the upload gets no further, or keeps space that the disk needs. */
-    boolean isWorthKeeping(boolean isSpaceLow) {
-        return failures < FAILURES_MAX && !(isSpaceLow && pinned.isReplaced());
+    /** Returns false if the upload gets no further. */
+    boolean isWorthKeeping() {
+        return failures < FAILURES_MAX && !isClosed;
+    }
+
+    boolean takesSpace() {
+        return !isClosed && pinned.isReplaced();
     }
 
     void close() {
+        isClosed = true;
         pinned.close();
     }
 }

@@ -30,6 +30,9 @@ final class SnapshotCopier {
     private static final int DELETIONS_PER_STEP = 200;
     private static final long UNCHECKED = -1;
 
+    /** After so many pauses without a confirmation, no other member with a state seems to run. */
+    private static final int PAUSES_MAX = 15;
+
     private final ArchiveTarget target;
     private final ReplicaContext context;
     private final IntactSnapshots store;
@@ -43,6 +46,7 @@ final class SnapshotCopier {
     private volatile @Nullable PinnedUpload upload;
     private volatile boolean isClosed;
     private boolean mayHaveExpired = true;
+    private long pauses;
 
     /**
      * What the loop knows at the beginning of a step.
@@ -50,8 +54,15 @@ final class SnapshotCopier {
      * @param logBytes how much the local log has grown since the start
      * @param raisedAt about the entry at which the application version last rose, or 0
      * @param trustedAfter no local snapshot up to this entry may be archived
+     * @param confirmedTo a local snapshot after this entry waits for a peer to agree
      */
-    record Facts(LogCopier.Result log, long logBytes, long raisedAt, long trustedAfter, boolean isWriter) {}
+    record Facts(
+            LogCopier.Result log,
+            long logBytes,
+            long raisedAt,
+            long trustedAfter,
+            long confirmedTo,
+            boolean isWriter) {}
 
     /** When the next step follows. */
     enum Next {
@@ -164,6 +175,7 @@ final class SnapshotCopier {
         if (local == null) {
             return Next.AFTER_PAUSE;
         }
+        pauses = 0;
         upload = new PinnedUpload(writer, pointOf(store, local), store.pin(local));
         if (isClosed) {
             release();
@@ -174,10 +186,17 @@ final class SnapshotCopier {
     /** An upload goes on after a change of the leader, because frequent changes would otherwise let none end. */
     private Next proceed(PinnedUpload current, Facts facts) throws IOException {
         long index = current.point.index();
+        boolean isUnconfirmed = index > facts.confirmedTo();
+        boolean isAlone = isUnconfirmed && ++pauses > PAUSES_MAX;
+        boolean mayHideGap = !health.needsSnapshot() && facts.log().jumps() != checkedJumps;
         if (index <= facts.trustedAfter()
-                || !current.isWorthKeeping(context.space().isLow())) {
+                || !current.isWorthKeeping()
+                || (isAlone && (!facts.isWriter() || mayHideGap))) {
             release();
             return step(facts);
+        } else if (isUnconfirmed && !(isAlone && health.needsSnapshot())) {
+            // Without a gap, the log gives the same moments. With one, the only state is better than none.
+            return Next.AFTER_PAUSE;
         } else if (index > facts.log().end().index()) {
             // Readers would take the entries that are still on their way for a gap.
             return Next.AFTER_PAUSE;
@@ -189,6 +208,11 @@ final class SnapshotCopier {
             mayHaveExpired = true;
         }
         return Next.AT_ONCE;
+    }
+
+    /** Returns the upload if only it keeps its snapshot on the disk. Any thread. */
+    Optional<PinnedUpload> replacedUpload() {
+        return Optional.ofNullable(upload).filter(PinnedUpload::takesSpace);
     }
 
     private void release() {

@@ -36,6 +36,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
     private final DigestSamples samples;
     private LongPredicate isChecking = index -> false;
     private Runnable beforeWrite = () -> {};
+    private long confirmedIndex;
 
     /** Created at the first difference or check, so most replicas never have one. */
     private volatile @Nullable DivergenceSearch search;
@@ -54,6 +55,9 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
         samples = new DigestSamples(outcomes.digest(), (peer, sample, isEqual) -> {
             if (!isEqual || search != null) {
                 search().compared(peer, sample, isEqual);
+            }
+            if (isEqual || outcomes.guard().acceptsDifferences()) {
+                confirmedIndex = Math.max(confirmedIndex, sample.index());
             }
         });
     }
@@ -144,6 +148,14 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
     public boolean isSound() {
         DivergenceGuard guard = outcomes.guard();
         return isCaughtUp() && guard.isUndisputed();
+    }
+
+    /** Returns the last entry at which a peer has agreed as far as the options demand, or at which none had to. */
+    public long confirmedIndex() {
+        if (new FromSearch().isAlone()) {
+            confirmedIndex = apply.appliedIndex();
+        }
+        return confirmedIndex;
     }
 
     private boolean isCaughtUp() {

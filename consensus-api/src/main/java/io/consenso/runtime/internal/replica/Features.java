@@ -127,7 +127,7 @@ final class Features {
                     new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
             Pacing pacing = new Pacing(loop, members::isRequested);
             tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
-            archiver = Archiver.of(loop, snapshots, guard, clocks.clock(), migrations::inEffect);
+            archiver = Archiver.of(loop, snapshots, digests, clocks.clock(), migrations::inEffect);
             loop.register(Stream.concat(tasks(versions, oldest, pacing).stream(), archiver.stream())
                     .toList());
             check.repeatDisputed();

@@ -55,6 +55,18 @@ class ArchivePropertiesTest {
     }
 
     @Test
+    void anArchiveThatFailsShowsInTheHealthOfAMemberThatStaysUp() {
+        try (var context =
+                apps.start(Tally.class, member(), "consenso.archive.location=" + directory.resolve("no/such"))) {
+            Apps.eventually(() -> {
+                HealthReport report = context.getBean(Groups.class).report();
+                assertThat(report.details().toString()).contains("cannot archive the log");
+                assertThat(report.status()).isEqualTo("UP");
+            });
+        }
+    }
+
+    @Test
     void replicasInMemoryGetNone() {
         assertThat(options("consenso.local=true"))
                 .containsKeys("tally", "orders")

@@ -53,6 +53,29 @@ class DirectoryArchiveTest extends DirectoryTest {
     }
 
     @Test
+    void anUploadThatHangsGivesItsFilesBackToAFullDisk() throws IOException {
+        options.archive(store);
+        PeerId leader = start(1);
+        store.setFaults((call, key) -> {
+            if (key.contains("/chunks/")) {
+                node(leader).takes(Duration.ofDays(100));
+            }
+            return Fault.NONE;
+        });
+        append(leader, 12, 100);
+        checkpoint(leader);
+        run(3_000);
+        append(leader, "upper");
+        compact(leader);
+        run(3_000);
+        assertThat(parts(leader)).contains("capture");
+        node(leader).disk().lowOnSpace(true);
+        var unused = send(leader, "finds the disk full");
+        run(5_000);
+        assertThat(parts(leader)).doesNotContain("capture");
+    }
+
+    @Test
     void anotherLeaderUploadsNoFileThatItHasFetched() throws IOException {
         options.archive(store).archiveRetention(Duration.ofSeconds(40));
         PeerId leader = start(3);
@@ -61,7 +84,7 @@ class DirectoryArchiveTest extends DirectoryTest {
         node(late).kill();
         append(leader, 40, 2_000);
         run(2_000);
-        compact(leader);
+        checkpoint(leader);
         run(15_000);
         restart(late);
         cluster.awaitConverged(SOON);
@@ -69,7 +92,7 @@ class DirectoryArchiveTest extends DirectoryTest {
         cluster.await(cluster.transferLeadership(leader, late), SOON);
         long before = store.putBytes();
         append(late, "one more");
-        compact(late);
+        checkpoint(late);
         run(10_000);
         assertThat(history().snapshots()).hasSize(2);
         assertThat(store.putBytes() - before).isLessThan(4_000);

@@ -7,96 +7,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.internal.metrics.Metric;
-import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.ArchivedHistory;
-import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.RestorableRange;
 import io.consenso.runtime.internal.history.Verification;
 import io.consenso.spi.ArchiveStore;
-import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.testkit.archive.MemoryArchiveStore.Fault;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
-import io.consenso.tests.runtime.fixture.ReplicaTest;
-import io.consenso.tests.runtime.fixture.Warnings;
 import io.consenso.tests.runtime.partitions.PartitionedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a running group copies to its archive. */
-class ArchiveWriterTest extends ReplicaTest {
-    private final MemoryArchiveStore store = new MemoryArchiveStore();
-    private final Warnings warnings = new Warnings();
-
-    ArchiveWriterTest() {
-        options.archive(store).trailingEntries(0);
-    }
-
-    @AfterEach
-    void closeWarnings() {
-        warnings.close();
-    }
-
-    private List<RestorableRange> ranges() throws IOException {
-        return Verification.of(history()).ranges();
-    }
-
-    private ArchivedHistory history() throws IOException {
-        return new Archive(store).history(GROUP, Optional.empty(), Moment.LATEST);
-    }
-
-    /** Checks that the archive has no gap up to the end of the log, and returns where it begins. */
-    private long assertComplete(PeerId peer) throws IOException {
-        assertThat(Verification.of(history()).problems()).isEmpty();
-        assertThat(ranges())
-                .map(range -> range.last().index())
-                .containsExactly(cluster.status(peer).commitIndex());
-        return ranges().get(0).first().index();
-    }
-
-    private double metric(PeerId peer, Metric metric) {
-        return ReplicaFigures.of(replica(peer)).read(metric);
-    }
-
-    private String advice(PeerId peer) {
-        return replica(peer).advice().orElse("");
-    }
-
-    private void writeAndCompact(PeerId leader) {
-        proposeMany(leader, 30, "x".repeat(100));
-        run(200);
-        cluster.peers().stream().filter(peer -> node(peer).isUp()).forEach(this::checkpoint);
-        run(100);
-    }
-
-    private PeerId startArchived() {
-        PeerId leader = start(3);
-        propose(leader, "first");
-        run(2_000);
-        return leader;
-    }
-
-    private void close(PeerId peer) {
-        cluster.await(
-                cluster.call(peer, replica -> {
-                    replica.close();
-                    return CompletableFuture.completedFuture(true);
-                }),
-                Duration.ofSeconds(3));
-    }
-
+class ArchiveWriterTest extends ArchivingTest {
     @Test
     void aNewGroupArchivesItsLogWithoutASnapshotOrAWarning() throws IOException {
         PeerId leader = startArchived();
@@ -132,6 +63,7 @@ class ArchiveWriterTest extends ReplicaTest {
         store.setFailing(true);
         writeAndCompact(leader);
         long snapshot = cluster.status(leader).snapshotIndex();
+        propose(leader, "the last archived entry stays");
         assertThat(cluster.peers()).allMatch(peer -> log(peer).floor().index() < snapshot);
         store.setFailing(false);
         run(3_000);
@@ -180,14 +112,6 @@ class ArchiveWriterTest extends ReplicaTest {
         propose(late, "later");
         run(40_000);
         assertThat(assertComplete(late)).isZero();
-    }
-
-    private void lead(PeerId peer) {
-        PeerId leader = cluster.awaitLeader(SOON);
-        run(1_000);
-        if (!leader.equals(peer)) {
-            cluster.await(cluster.transferLeadership(leader, peer), SOON);
-        }
     }
 
     @Test
