@@ -180,7 +180,7 @@ public final class ArchiveBenchmark implements Callable<Integer> {
                 while (secondsSince(began) < (double) rounds * seconds) {
                     committedAt.put(group.commitIndex(), System.nanoTime());
                     lag.accept(secondsSince(
-                            committedAt.floorEntry(history.logEnd().index()).getValue()));
+                            committedAt.floorEntry(history.end().index()).getValue()));
                     Thread.sleep(100);
                 }
             }
@@ -255,7 +255,7 @@ public final class ArchiveBenchmark implements Callable<Integer> {
 
     private static double awaitArchived(CountedArchive archive, long index) throws Exception {
         ArchivedHistory history = archive.history();
-        return await("entry " + index, () -> history.logEnd().index() >= index);
+        return await("entry " + index, () -> history.end().index() >= index);
     }
 
     private static void awaitSnapshot(CountedArchive archive, long index) throws Exception {
