@@ -147,6 +147,7 @@ final class RestoreCommand extends DirectoryCommand {
         }
         List<String> lines = new ArrayList<>();
         List<ArchiveRestore.Row> rows;
+        Optional<String> warning;
         try (Progress progress = new Progress("reading the archive");
                 ArchiveStore store = ArchiveStore.open(location)) {
             Archive archive = new Archive(store);
@@ -154,9 +155,14 @@ final class RestoreCommand extends DirectoryCommand {
             ArchiveSelection selected = only == null ? all : all.only(only);
             ArchiveRestore restore = new ArchiveRestore(archive, selected, Optional.ofNullable(history), moment);
             rows = inStorage(storage -> restore.writeTo(storage, id, progress::step));
+            warning = restore.warning();
             lines.addAll(restore.report());
-            lines.add(selected.count() == 0 ? startAlone() : startAfter(selected.others()));
+            lines.add(
+                    selected.count() == 0
+                            ? startAlone() + " With the autopilot, just start all nodes."
+                            : startAfter(selected.others()));
         }
+        warning.ifPresent(text -> command.commandLine().getErr().println("consenso: warning: " + text));
         return print(lines, rows);
     }
 

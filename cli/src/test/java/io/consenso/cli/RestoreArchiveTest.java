@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
 import io.consenso.cli.internal.ArchiveSelection;
 import io.consenso.paxos.Paxos;
 import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.spi.ArchiveStore;
+import io.consenso.spi.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -76,7 +80,8 @@ class RestoreArchiveTest {
             assertThat(nodes.run(1, ON_A + "--until 2001-01-01")).contains("the first moment that can be restored");
             assertThat(directory.resolve("a")).doesNotExist();
             assertThat(nodes.run(0, "restore DIR/archive --id c --data DIR/c --group staging --json"))
-                    .startsWith("[{\"group\":\"staging.0-of-4\",\"from\":\"orders.0-of-4\",\"history\":");
+                    .matches("(?s)consenso: warning: [^\n]*\n\\[.*")
+                    .contains("\n[{\"group\":\"staging.0-of-4\",\"from\":\"orders.0-of-4\",\"history\":");
 
             String until = "--until " + Moment.format(millis);
             assertThat(nodes.run(0, ON_A + until + " --only 0"))
@@ -103,6 +108,35 @@ class RestoreArchiveTest {
             return histories.isEmpty() ? 0 : histories.get(0).completeUntilMillis();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aPartitionWhoseArchiveEndsEarlyIsNotRestoredSilently(@TempDir Path directory) throws IOException {
+        try (PartitionedNodes nodes = new PartitionedNodes(directory);
+                ArchiveStore store =
+                        ArchiveStore.open(directory.resolve("archive").toString())) {
+            // Partition 1 has been idle for a minute, and the archive of partition 2 has failed.
+            int[] minutes = {30, 29, 10};
+            for (int number = 0; number < minutes.length; number++) {
+                var writer = new Archive(store)
+                        .writer("orders." + number + "-of-3", new GroupIdentity(number + 1, 0), 1, Duration.ofDays(1));
+                writer.append(LogPoint.ZERO, List.of(new Entry(1, 1, Entry.Kind.NOOP, Bytes.EMPTY)));
+                writer.heartbeat(1, minutes[number] * 60_000L);
+            }
+            String time = "1970-01-01T00:20:00.000Z";
+            assertThat(nodes.run(1, ON_A + "--until " + time))
+                    .contains(
+                            "the last moment that can be restored is 1970-01-01T00:10:00.000Z",
+                            "--only 2 --history " + time);
+            assertThat(directory.resolve("a")).doesNotExist();
+            assertThat(nodes.run(0, ON_A + "--only 2 --history " + time)).doesNotContain("warning");
+            assertThat(nodes.run(0, ON_A + "--json"))
+                    .contains(
+                            "not restored to one time",
+                            "--until 1970-01-01T00:10:00.000Z",
+                            "partitions 2 have probably lost");
         }
     }
 }

@@ -13,23 +13,28 @@ import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * Restores a group, or partitions, to one moment of an archive.
- *
- * <p>A partition that sleeps writes nothing, so its archive ends early, just like one that lags. Both are restored to their
- * end, and the report names them. The time must be within the archive of at least one partition.
- */
+/** Restores a group, or partitions, to one moment of an archive. */
 public final class ArchiveRestore {
+    /** Twice the longest pause between the heartbeats of an idle group, with the default interval. */
+    private static final long IDLE_MILLIS_MAX = 120_000;
+
     private final ArchiveSelection selection;
     private final Moment moment;
     private final List<Part> parts = new ArrayList<>();
 
-    private record Part(int number, RestorePoint point, long completeUntilMillis) {}
+    /** The time up to which the archive of each selected partition is complete. */
+    private final Map<Integer, Long> ends = new TreeMap<>();
+
+    private record Part(int number, RestorePoint point) {}
 
     /**
      * What was restored of one group.
@@ -51,30 +56,39 @@ public final class ArchiveRestore {
         boolean isCommonTime = selection.count() > 0 && moment.isTime();
         for (int number : selection.numbers().stream().toArray()) {
             ArchivedHistory history = archive.history(selection.sourceOf(number), choice, moment);
-            long until = history.completeUntilMillis();
-            RestorePoint point = isCommonTime ? atOrBefore(history, until) : RestorePoint.find(history, moment);
-            parts.add(new Part(number, point, until));
+            long end = history.completeUntilMillis();
+            ends.put(number, end);
+            if (!isCommonTime) {
+                parts.add(new Part(number, RestorePoint.find(history, moment)));
+            } else if (end >= moment.timeMillis()) {
+                parts.add(new Part(number, new RestorePoint(history, history.locate(moment))));
+            }
         }
         if (isCommonTime) {
-            requireWithinArchive(archive, choice);
+            requireComplete();
+            requireBegun(archive, choice);
         }
     }
 
-    /** Also asks the partitions that other nodes restore, if necessary, so that all nodes come to the same result. */
-    private void requireWithinArchive(Archive archive, Optional<String> choice) throws IOException {
-        long end = parts.stream().mapToLong(Part::completeUntilMillis).max().orElseThrow();
+    private void requireComplete() throws IOException {
+        BitSet early = endingBefore(moment.timeMillis());
+        if (!early.isEmpty()) {
+            throw new IOException("the archives of the partitions " + Ranges.shorten(early) + " end before " + moment
+                    + "; the last moment that can be restored is " + commonEnd()
+                    + ". Use that time on all nodes, or restore what these partitions have with '--only "
+                    + Ranges.format(early) + " --history " + moment + "' and no --until");
+        }
+    }
+
+    /** Some partitions may have had no command yet, but not all of them, including those for other nodes. */
+    private void requireBegun(Archive archive, Optional<String> choice) throws IOException {
         boolean hasBegun = parts.stream().anyMatch(part -> part.point.last().timeMillis() > 0);
         for (int number : selection.others().stream().toArray()) {
-            if (end < moment.timeMillis() || !hasBegun) {
-                ArchivedHistory history = archive.history(selection.sourceOf(number), choice, moment);
-                long until = history.completeUntilMillis();
-                end = Math.max(end, until);
-                hasBegun = hasBegun || atOrBefore(history, until).last().timeMillis() > 0;
+            if (!hasBegun) {
+                ArchivedHistory other = archive.history(selection.sourceOf(number), choice, moment);
+                LogPoint end = other.end();
+                hasBegun = (moment.includes(end) ? end : other.locate(moment)).timeMillis() > 0;
             }
-        }
-        if (end < moment.timeMillis()) {
-            throw new IOException("the archive of " + selection.source() + " ends before " + moment
-                    + "; the last moment that can be restored is " + Moment.format(end));
         }
         for (Part part : parts) {
             if (!hasBegun || part.point.last().index() == 0) {
@@ -83,10 +97,14 @@ public final class ArchiveRestore {
         }
     }
 
-    private RestorePoint atOrBefore(ArchivedHistory history, long completeUntilMillis) throws IOException {
-        LogPoint last = history.locate(moment.timeMillis() > completeUntilMillis ? Moment.LATEST : moment);
-        // A running group may have added later entries just now.
-        return new RestorePoint(history, moment.includes(last) ? last : history.locate(moment));
+    private BitSet endingBefore(long millis) {
+        BitSet early = new BitSet();
+        ends.forEach((number, end) -> early.set(number, end < millis));
+        return early;
+    }
+
+    private String commonEnd() {
+        return Moment.format(Collections.min(ends.values()));
     }
 
     /** Restores the groups that an earlier run has not restored to the same entry. Never replaces other data. */
@@ -132,27 +150,31 @@ public final class ArchiveRestore {
                 part.point.history().identity().toString(),
                 part.point.last().index(),
                 Moment.format(part.point.last().timeMillis()),
-                Moment.format(part.completeUntilMillis));
+                Moment.format(Objects.requireNonNull(ends.get(part.number))));
     }
 
-    /** Returns a line for each group, and one about the partitions whose archive ends early. */
+    /** Returns a line for each group. */
     public List<String> report() {
-        List<String> lines = new ArrayList<>();
-        var ends = parts.stream().mapToLong(Part::completeUntilMillis).summaryStatistics();
-        BitSet early = new BitSet();
-        for (Part part : parts) {
-            lines.add("Restored " + part.point.history()
-                    + (selection.source().equals(selection.target())
-                            ? ""
-                            : " as '" + selection.targetOf(part.number) + "'")
-                    + " up to " + part.point.last() + ".");
-            early.set(part.number, part.completeUntilMillis < (moment.isTime() ? moment.timeMillis() : ends.getMax()));
+        boolean isRenamed = !selection.source().equals(selection.target());
+        return parts.stream()
+                .map(part -> "Restored " + part.point.history()
+                        + (isRenamed ? " as '" + selection.targetOf(part.number) + "'" : "")
+                        + " up to " + part.point.last() + ".")
+                .toList();
+    }
+
+    /** Returns a warning if each partition gets its own latest moment. */
+    public Optional<String> warning() {
+        if (moment.isTime() || parts.size() == 1) {
+            return Optional.empty();
         }
-        if (selection.count() > 0 && !early.isEmpty()) {
-            lines.add("The archives of the partitions " + Ranges.shorten(early)
-                    + " end earlier: they were idle, or their last commands are missing. All are complete until "
-                    + Moment.format(ends.getMin()) + ".");
-        }
-        return lines;
+        BitSet lagging = endingBefore(Collections.max(ends.values()) - IDLE_MILLIS_MAX);
+        return Optional.of(
+                "the partitions are not restored to one time, but each to the end of its archive."
+                        + " For one time, use --until " + commonEnd()
+                        + (lagging.isEmpty()
+                                ? ""
+                                : ". The partitions " + Ranges.shorten(lagging)
+                                        + " have probably lost commands, because their archives end minutes before the others"));
     }
 }
