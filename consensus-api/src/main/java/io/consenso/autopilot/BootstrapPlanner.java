@@ -133,10 +133,21 @@ record BootstrapPlanner(GroupView now) {
                         || begun.filter(those -> isFounding(report, those)).isPresent());
         return now.disagreement(needed)
                 .or(() -> unwanted(needed))
+                .or(() -> awaitRestore(needed))
                 .or(() -> blocker(needed, agrees, "found a group"))
                 .orElseGet(() -> founders.contains(now.self())
                         ? found(begun, founders)
                         : Step.Wait.expected("waits until " + founders + " have founded the group"));
+    }
+
+    /** A restored log can take long to apply. If anything is in its way, the restored process reports that. */
+    private Optional<Step> awaitRestore(Set<PeerId> needed) {
+        List<PeerId> restored = now.saying(
+                needed,
+                report -> report.phase() == Phase.RESTORED && report.health().isLive());
+        return restored.size() == 1
+                ? Optional.of(Step.Wait.expected("waits until " + restored.get(0) + " has started the restored group"))
+                : Optional.empty();
     }
 
     private Step found(Optional<Membership> begun, Set<PeerId> founders) {

@@ -275,8 +275,9 @@ public final class Feed {
         Place from = Place.of(request.from());
         EventStore.Found found = store.find(from, request.bytesMax());
         OlderEvents older = found.older();
-        if (foreign.isPresent() && published < context.identity().backupIndex()) {
-            // The ancestors come with the snapshot.
+        if (own.isEmpty()
+                || (foreign.isPresent() && published < context.identity().backupIndex())) {
+            // A restored replica has events before it has a history. The ancestors come with the snapshot.
             complete(request, new FeedPage(Bytes.EMPTY, request.from()), mayBeEmpty);
         } else if (foreign.isPresent()) {
             changeHistory(request, ancestors.sharedEnd(foreign.get()), found.keptFrom());

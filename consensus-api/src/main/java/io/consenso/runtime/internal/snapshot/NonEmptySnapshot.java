@@ -13,14 +13,16 @@ import java.io.OutputStream;
  */
 public final class NonEmptySnapshot implements ReplicatedState.Snapshot {
     private final ReplicatedState.Snapshot state;
+    private final IOException ifEmpty;
     private boolean hasWritten;
 
-    /** The state has written nothing. */
+    /** The state of a closing replica has written nothing, which is no fault. */
     static final class EmptyException extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
-    public NonEmptySnapshot(ReplicatedState.Snapshot state) {
+    NonEmptySnapshot(ReplicatedState.Snapshot state, IOException ifEmpty) {
+        this.ifEmpty = ifEmpty;
         this.state = state;
     }
 
@@ -40,7 +42,7 @@ public final class NonEmptySnapshot implements ReplicatedState.Snapshot {
             }
         });
         if (!hasWritten) {
-            throw new EmptyException();
+            throw ifEmpty;
         }
     }
 

@@ -326,8 +326,16 @@ final class StateCapture implements StatePart {
     }
 
     private ReplicatedState.Snapshot stream() {
-        boolean isFirstAtClose = last != null && store.latest().isEmpty();
-        return isFirstAtClose ? new NonEmptySnapshot(machine.snapshot()) : machine.snapshot();
+        boolean isFirst = store.latest().isEmpty();
+        if (isFirst && last != null) {
+            return new NonEmptySnapshot(machine.snapshot(), new NonEmptySnapshot.EmptyException());
+        } else if (isFirst && !current.isMember() && context.implied().postponesSnapshots()) {
+            return new NonEmptySnapshot(
+                    machine.snapshot(),
+                    new IOException("snapshot() has written nothing, so the restored state would be lost."
+                            + " If the state is really empty, start once without snapshotEvery"));
+        }
+        return machine.snapshot();
     }
 
     private void endWait(long index) {

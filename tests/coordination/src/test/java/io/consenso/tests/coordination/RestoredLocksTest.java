@@ -19,10 +19,12 @@ import io.consenso.coordination.service.MapWatcher;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
+import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.runtime.fixture.Protocol;
+import io.consenso.tests.runtime.fixture.Restores;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,9 +45,13 @@ class RestoredLocksTest {
 
     private final Simulation simulation = new Simulation(1);
     private final ByteArrayOutputStream backup = new ByteArrayOutputStream();
+    private final MemoryArchiveStore archive = new MemoryArchiveStore();
     private final SimulatedCluster<CoordinationMachine> cluster = SimulatedCluster.of(
                     simulation, Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT), 1, CoordinationMachine::new)
-            .options(ReplicaOptions.builder().servesClients(true).build())
+            .options(ReplicaOptions.builder()
+                    .servesClients(true)
+                    .archive(archive)
+                    .build())
             .storage((node, storage) -> node.incarnations() > 1 ? withBackup(storage) : storage)
             .start();
 
@@ -228,5 +234,27 @@ class RestoredLocksTest {
 
         assertThat(leads).containsExactly(false, true, false, true);
         assertThat(events).containsExactly("missed", "new");
+    }
+
+    @Test
+    void aLockOfARestoredMomentLastsForOneLeaseAndTokensGrow() {
+        Remote old = new Remote("old", LEASE);
+        Grant held = await(old.lock());
+        long index = cluster.status(N1).commitIndex();
+        await(old.call(open -> held.release()));
+        Grant undone = await(old.lock());
+        simulation.run(Duration.ofSeconds(3));
+
+        cluster.storage((node, storage) -> {
+            Restores.restore(archive, index, storage, N1);
+            return storage;
+        });
+        cluster.loseDisk(N1);
+        CompletableFuture<Grant> next = new Remote("new").lock();
+        simulation.run(LEASE.minusSeconds(1));
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(next).isNotDone();
+        assertThat(await(next).token()).isGreaterThan(undone.token());
+        assertThat(undone.isHeld()).isFalse();
     }
 }

@@ -13,8 +13,10 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.Storage;
+import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.trial.StateMachineDriver;
+import io.consenso.tests.runtime.fixture.Restores;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -322,5 +324,22 @@ class LeaseTimerTest extends NotesTest {
             notes.advance(Duration.ofMillis(1));
             assertThat(notes.events()).containsExactly("t", "a", "b");
         }
+    }
+
+    @Test
+    void aLeaseOfARestoredMomentGetsItsWholeTimeAgain() {
+        var archive = new MemoryArchiveStore();
+        options.archive(archive);
+        PeerId leader = startWithLeases(3);
+        execute(leader, "lease 10000 a note a");
+        run(7_000);
+        execute(leader, "note late");
+        run(2_000);
+
+        prepare(1, 2);
+        Restores.prepare(cluster, archive, "latest");
+        run(60_000);
+        assertFiresAfter(10_000, cluster.start().awaitLeader(SOON), "a");
+        assertNotes("late", "a");
     }
 }

@@ -14,6 +14,8 @@ import io.consenso.PeerId;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.Backup;
+import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.runtime.fixture.Restores;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -399,5 +401,29 @@ class NamedConsumerTest extends NotesTest {
                 .isInstanceOf(ConsensusException.NotSupported.class);
         node(leader).run(replica(leader)::close);
         assertThatThrownBy(() -> consume(leader, "late", event -> {})).isInstanceOf(ConsensusException.Halted.class);
+    }
+
+    @Test
+    void aRestoredMomentRepeatsOnlyUnhandledEventsWithTheirPositions() {
+        var archive = new MemoryArchiveStore();
+        options.archive(archive);
+        note(startConsuming(1), 0, 3);
+        run(300);
+        PeerId leader = restartAll();
+        note(leader, 3, 5);
+        long index = cluster.status(leader).commitIndex();
+        handled.clear();
+        consumeEverywhere();
+        List<FeedEvent<String>> original = eventsOn(leader);
+        run(3_000);
+
+        prepare(1, 2);
+        Restores.prepare(cluster, archive, index);
+        handled.clear();
+        cluster.start();
+        runUntil(() -> cluster.replica(leader).isPresent());
+        consumeEverywhere();
+        run(3_000);
+        assertThat(eventsOn(leader)).hasSize(2).isEqualTo(original);
     }
 }

@@ -10,12 +10,15 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
+import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ClusterTest;
+import io.consenso.tests.runtime.fixture.Restores;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /**
  * The common part of the tests of replication styles: a simulated cluster whose leader fails at chosen moments.
@@ -94,5 +97,25 @@ abstract class ReplicaStyleTest<S extends Lines & ReplicatedState> extends Clust
             assertThat(held(peer)).as("%s, seed %s", peer, simulation.seed()).isEqualTo(expected);
         }
         return expected;
+    }
+
+    @Test
+    void aMomentOfTheArchiveIsRestored() {
+        var archive = new MemoryArchiveStore();
+        options.archive(archive);
+        PeerId leader = start(3, 1);
+        List<String> lines = List.copyOf(assertAllAgree());
+        long index = lastIndex(leader);
+        propose(leader, "undone");
+        run(3_000);
+
+        prepare(2, 2);
+        PeerId first = Restores.prepare(cluster, archive, index);
+        cluster.start();
+        runUntil(() -> cluster.leader().isPresent());
+        assertThat(held(first)).isEqualTo(lines);
+        cluster.await(cluster.changeMembership(first, now -> now.withVoter(cluster.peer(2), "")), SOON);
+        propose(cluster.peer(2), "new");
+        assertThat(assertAllAgree()).hasSize(lines.size() + 1);
     }
 }

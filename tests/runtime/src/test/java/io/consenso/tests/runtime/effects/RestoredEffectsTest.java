@@ -10,6 +10,7 @@ import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.Restores;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,5 +64,23 @@ class RestoredEffectsTest extends RemindersTest {
 
         // The new history is archived too, and remembers its ancestor.
         assertThat(subscribe(restoreTo("latest", 3), shared).texts).containsExactly("1");
+    }
+
+    /** A position without a history would stay valid after another restore, and skip new events. */
+    @Test
+    void anEarlySubscriberGetsPositionsOfTheNewHistory() {
+        machines = peer -> new Reminders.InHeap();
+        options.archive(archive);
+        execute(start(1), "emit a");
+        run(3_000);
+
+        prepare(1, 2);
+        PeerId first = Restores.prepare(cluster, archive, "latest");
+        cluster.start();
+        runUntil(() -> cluster.replica(first).isPresent());
+        Recorder early = subscribe(first, EventPosition.FIRST);
+        run(3_000);
+        assertThat(early.texts).containsExactly("a");
+        assertThat(early.next.history()).isPresent().isEqualTo(replica(first).identity());
     }
 }

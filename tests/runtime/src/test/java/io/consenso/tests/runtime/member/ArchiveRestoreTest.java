@@ -176,6 +176,8 @@ class ArchiveRestoreTest extends ReplicaTest {
                 .start();
         run(55_000);
         assertThat(replica(FIRST).standing().phase()).isEqualTo(Standing.Phase.RESTORED);
+        assertThat(replica(SECOND).standing().phase()).isEqualTo(Standing.Phase.EMPTY);
+        assertThat(replica(SECOND).advice().orElseThrow()).contains("waits until n1 has started the restored group");
         runUntil(() -> texts(SECOND).size() == 9);
     }
 
@@ -284,5 +286,18 @@ class ArchiveRestoreTest extends ReplicaTest {
         awaitReady();
         runUntil(() -> cluster.status(FIRST).version().application() == 2);
         assertThat(seen).containsExactly(2);
+    }
+
+    @Test
+    void aStubOfASnapshotDoesNotReplaceTheLog() {
+        options.snapshotEvery(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(365));
+        prepareRestore(indexOf(2));
+        hooks(FIRST).writesNothing = true;
+        cluster.start();
+        run(5_000);
+        assertThat(replica(FIRST).health().problem().orElse("ready")).contains("snapshot() has written nothing");
+        hooks(FIRST).writesNothing = false;
+        crashAndRestart();
+        assertContinuesAfter(2);
     }
 }
