@@ -64,7 +64,7 @@ class JobReplayTest {
             assertThat(replay.ask(new Find(1)).worker()).isEqualTo("ann");
 
             var step = replay.step().orElseThrow(); // stops at a breakpoint in JobQueue.apply
-            assertThat(step.firedTimer()).isPresent();
+            assertThat(step.firedTimer()).contains("job/1");
             assertThat(step.rows(JOBS).get(1L)).map(Job::outcome).contains("the lease ran out");
         }
         // end::step[]
