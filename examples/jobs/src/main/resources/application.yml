@@ -13,3 +13,10 @@ consenso:
   members: a=127.0.0.1:7001, b=127.0.0.1:7002, c=127.0.0.1:7003
   data: data/${consenso.id}
   serves-clients: true
+---
+spring.config.activate.on-profile: archive # instead of "member"; a restored group needs the autopilot
+consenso:
+  autopilot.members: a=127.0.0.1:7001, b=127.0.0.1:7002, c=127.0.0.1:7003
+  data: data/${consenso.id}
+  serves-clients: true
+  archive.location: archive
