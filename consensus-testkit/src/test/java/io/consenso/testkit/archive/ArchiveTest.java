@@ -109,6 +109,14 @@ class ArchiveTest extends ArchiveFixture {
     }
 
     @Test
+    void theHeartbeatOfADeposedLeaderProvesNothing() throws IOException {
+        append(1, 9);
+        writer.heartbeat(5, 50_000);
+        assertThat(history.completeUntilMillis()).isEqualTo(9000);
+        assertThatThrownBy(() -> history.locate(Moment.ofTime(40_000))).hasMessageEndingWith(at(9).toString());
+    }
+
+    @Test
     void aFileIsUploadedOnceUnlessAChunkIsLost() throws IOException {
         String large = "0123456".repeat(700_000);
         snapshot(1, "a", "", large);

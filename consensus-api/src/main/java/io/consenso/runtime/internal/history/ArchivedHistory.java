@@ -83,7 +83,7 @@ public final class ArchivedHistory implements RecordedHistory {
     public long completeUntilMillis() throws IOException {
         LogPoint heartbeat = heartbeat();
         LogPoint end = end();
-        return Math.max(end.timeMillis(), heartbeat.index() <= end.index() ? heartbeat.timeMillis() : 0);
+        return Math.max(end.timeMillis(), heartbeat.index() == end.index() ? heartbeat.timeMillis() : 0);
     }
 
     /**
@@ -106,7 +106,9 @@ public final class ArchivedHistory implements RecordedHistory {
                 if (entries.isEmpty()) {
                     if (point.index() > 0
                             && !moment.isIndex()
-                            && (!moment.isTime() || moment.timeMillis() <= heartbeat.timeMillis())) {
+                            && (!moment.isTime()
+                                    || (heartbeat.index() == point.index()
+                                            && moment.timeMillis() <= heartbeat.timeMillis()))) {
                         return point;
                     }
                     throw new ArchiveDamageException("the archive ends earlier");
@@ -174,6 +176,12 @@ public final class ArchivedHistory implements RecordedHistory {
                 .map(Manifest::point)
                 .filter(moment::includes)
                 .reduce(LogPoint.ZERO, LogPoint::max);
+    }
+
+    /** Returns the last entry, with the last time at which any member has written. */
+    LogPoint lastActivity() throws IOException {
+        LogPoint end = end();
+        return new LogPoint(end.index(), Math.max(end.timeMillis(), heartbeat().timeMillis()));
     }
 
     LogPoint heartbeat() throws IOException {

@@ -20,12 +20,13 @@ final class HistoryChoice {
     private record Span(ArchivedHistory history, long began, long ended, long retention, long lastIndex) {
         static Span of(ArchivedHistory history) throws IOException {
             Registration known = history.registration().orElse(new Registration(history.group(), 0, Long.MAX_VALUE));
+            LogPoint last = history.lastActivity();
             return new Span(
                     history,
                     known.beganMillis(),
-                    Math.max(known.beganMillis(), history.completeUntilMillis()),
+                    Math.max(known.beganMillis(), last.timeMillis()),
                     known.retentionMillis(),
-                    history.end().index());
+                    last.index());
         }
 
         boolean hasOutlived(Span other) {

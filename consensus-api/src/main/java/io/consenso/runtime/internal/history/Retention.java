@@ -60,8 +60,8 @@ final class Retention {
         Optional<Registration> registration = other.registration();
         if (!manifests.isEmpty() && registration.isPresent()) {
             long longerMillis = Math.max(0, registration.get().retentionMillis() - retentionMillis);
-            long activeMillis =
-                    Math.max(other.completeUntilMillis(), registration.get().beganMillis());
+            long activeMillis = Math.max(
+                    other.lastActivity().timeMillis(), registration.get().beganMillis());
             Manifest last = manifests.get(manifests.size() - 1);
             if (activeMillis < expiredMillis - longerMillis && canReplaceEarlier(last, manifests.get(0))) {
                 deleteBefore(last);
