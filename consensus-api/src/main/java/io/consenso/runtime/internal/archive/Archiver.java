@@ -211,6 +211,9 @@ public final class Archiver extends LoopTask implements MetricSource {
             context.problems().report(HealthProblems.Kind.ARCHIVE_STANDS_STILL, text);
             warn(text);
         }
+        if (!schedule.isWriter(now)) {
+            context.problems().clear(HealthProblems.Kind.ARCHIVE_GROWS);
+        }
         if (snapshotAtNanos == NEVER && known.snapshots().isDue(facts())) {
             snapshotAtNanos = now;
         }

@@ -260,5 +260,16 @@ class ArchiveFaultsTest extends ArchivingTest {
         run(40_000);
         assertThat(assertComplete(leader)).isPositive();
         assertThat(advice(leader)).isEmpty();
+
+        store.setFaults((call, key) -> call == MemoryArchiveStore.Call.DELETE ? Fault.FAIL : Fault.NONE);
+        for (int i = 0; i < 3; i++) {
+            propose(leader, "d" + i);
+            run(40_000);
+        }
+        assertThat(advice(leader)).contains("cannot delete expired objects");
+        lead(others(leader).get(0));
+        propose(leader, "as a follower");
+        run(15_000);
+        assertThat(advice(leader)).isEmpty();
     }
 }
