@@ -58,9 +58,7 @@ public final class ArchiveScenario implements Scenario {
             startAndWork(nodes, load);
             outcomes.requireNoViolation();
 
-            long lostNanos = loseAllDisks(nodes);
-            // A client that repeated its request would hide a loss.
-            load.close();
+            long lostNanos = loseAllDisks(nodes, load);
             producers.awaitStopped();
             consenso(nodes, "verify-backup", location);
             consenso(nodes, "restore", location, "--group=" + QueueNodes.GROUP, "--id=a", "--data=" + nodes.path("a"));
@@ -86,7 +84,7 @@ public final class ArchiveScenario implements Scenario {
     }
 
     /** Returns when the processes were killed. */
-    private static long loseAllDisks(QueueNodes nodes) throws IOException, InterruptedException {
+    private static long loseAllDisks(QueueNodes nodes, QueueLoad load) throws IOException, InterruptedException {
         nodes.requireRunning();
         nodes.processes().forEach(node -> node.process().destroyForcibly());
         long killedNanos = System.nanoTime();
@@ -94,6 +92,8 @@ public final class ArchiveScenario implements Scenario {
             node.kill();
             DirectoryTree.delete(nodes.path(node.id()));
         }
+        // A client that repeated its request would hide a loss.
+        load.close();
         return killedNanos;
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.Replica;
@@ -23,8 +24,10 @@ import io.consenso.tests.runtime.archivetrial.UnreliableArchive.Condition;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,9 +59,11 @@ final class ArchivingGroup implements AutoCloseable {
     private final SimulatedCluster<ReplicatedState> cluster;
     private final List<String> acknowledged = new ArrayList<>();
     private final List<Long> migrating = new ArrayList<>();
+    private final Set<PeerId> absentInUpgrade = new HashSet<>();
     private Optional<PeerId> lastLeader = Optional.empty();
     private long firstIndex;
     private boolean isGapReported;
+    private boolean isUpgradedUnarchived;
     private int version;
 
     /** Creates a group that begins with this version, and migrates to the next one. */
@@ -99,6 +104,11 @@ final class ArchivingGroup implements AutoCloseable {
     /** Runs the history to its end, and leaves the final content of the archive in the given store. */
     PastHistory run(MemoryArchiveStore remains) {
         runFaults();
+        if (isUpgradedUnarchived && isGapReported) {
+            // An upgrade drops entry 1 even if the archive lacks it; see OldestVersion.
+            firstIndex = setting.query(cluster, leader()).index();
+            setting.count("upgrade before the first upload");
+        }
         PastHistory.Gap gap = setting.exceedsBacklog() ? exceedBacklog() : PastHistory.Gap.NONE;
         // Some advice stays for a minute after its cause.
         for (int second = 0; second < 60 && advice().contains("archive"); second++) {
@@ -111,7 +121,11 @@ final class ArchivingGroup implements AutoCloseable {
         List<Chronicle.State> states =
                 setting.chronicle().pathTo(setting.query(cluster, leader()).hash());
         assertThat(states).extracting(Chronicle.State::hash).containsAll(acknowledged);
-        assertThat(cluster.halted()).isEmpty();
+        assertThat(cluster.halted()).allSatisfy((peer, cause) -> {
+            // The version does not wait for a node that has left. If that returns before its upgrade, it must halt.
+            assertThat(cause).hasMessageContaining("start this replica with the newer build");
+            assertThat(absentInUpgrade).contains(peer);
+        });
         long endMillis = Math.max(
                 states.get(states.size() - 1).timeMillis(),
                 cluster.node(leader()).host().wallMillis());
@@ -142,6 +156,10 @@ final class ArchivingGroup implements AutoCloseable {
 
     private void upgrade() {
         version++;
+        isUpgradedUnarchived = archive.copy().keys("/log/").isEmpty();
+        for (int millis = 0; millis < 5_000; millis += 20) {
+            simulation.after(Duration.ofMillis(millis), () -> cluster.leader().ifPresent(this::noteAbsent));
+        }
         for (SimulatedNode node : cluster.nodes()) {
             simulation.after(Duration.ofMillis(random.nextInt(5_000)), () -> {
                 if (node.isUp()) {
@@ -150,6 +168,11 @@ final class ArchivingGroup implements AutoCloseable {
                 }
             });
         }
+    }
+
+    private void noteAbsent(PeerId leader) {
+        Membership members = cluster.status(leader).membership();
+        cluster.peers().stream().filter(peer -> !members.contains(peer)).forEach(absentInUpgrade::add);
     }
 
     /** Commands must go on, the logs must stay bounded, and the operator must learn of the gap. */
