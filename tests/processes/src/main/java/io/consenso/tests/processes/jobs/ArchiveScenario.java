@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
  * it has acknowledged in the last five seconds may be missing.
  */
 public final class ArchiveScenario implements Scenario {
+    private static final String PREFIX = "production";
     private static final Duration LOSS_MAX = Duration.ofSeconds(5);
     private static final int JOBS_BETWEEN_FAULTS = 300;
 
@@ -46,11 +48,10 @@ public final class ArchiveScenario implements Scenario {
         HttpServer webhook = QueueLoad.startWebhook(outcomes);
         try (var s3 = new S3Server(data);
                 var nodes = new QueueNodes(
-                        launcher, protocol, data, webhook.getAddress().getPort());
+                        launcher, protocol, data, webhook.getAddress().getPort(), Optional.of(s3.location(PREFIX)));
                 var load = new QueueLoad(nodes, audit, outcomes)) {
             s3.start();
-            String location = s3.location("production");
-            nodes.archiveTo(location);
+            String location = s3.location(PREFIX);
             nodes.processes().forEach(nodes::upgrade);
             Load.Clients producers = load.start();
             startAndWork(nodes, load);

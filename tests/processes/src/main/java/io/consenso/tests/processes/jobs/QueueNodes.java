@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -34,16 +35,22 @@ final class QueueNodes extends ProcessCluster<BootProcess> {
     private final Set<String> upgraded = new HashSet<>();
     private final Map<String, String> variables = new HashMap<>();
 
-    /** Creates the processes without starting them. */
-    QueueNodes(Path launcher, Protocol protocol, Path data, int webhookPort) throws IOException, InterruptedException {
+    /** Creates the processes without starting them. With an archive in an {@link S3Server}, they use the autopilot. */
+    QueueNodes(Path launcher, Protocol protocol, Path data, int webhookPort, Optional<String> archive)
+            throws IOException, InterruptedException {
         super(data.toRealPath(), TIMEOUT, Duration.ofMillis(100));
         disk = FaultyDisk.compile(launcher, data);
         Path jar = Files.copy(build(launcher.resolveSibling("..")), path("jobs.jar"));
+        archive.ifPresent(location -> {
+            variables.putAll(S3Server.environment());
+            variables.put("CONSENSO_ARCHIVE_LOCATION", location);
+        });
         for (String id : FOUNDERS) {
             List<String> properties = List.of(
-                    "--spring.profiles.active=member",
+                    "--spring.profiles.active=" + (archive.isPresent() ? "archive" : "member"),
                     "--consenso.id=" + id,
-                    "--consenso.members=" + peers(this::address),
+                    (archive.isPresent() ? "--consenso.autopilot.members=" : "--consenso.members=")
+                            + peers(this::address),
                     "--consenso.data=" + path(id),
                     "--consenso.engine=" + protocol.word(),
                     "--consenso.replica.snapshot-entries=500",
@@ -65,12 +72,6 @@ final class QueueNodes extends ProcessCluster<BootProcess> {
                 .start();
         require(maven.waitFor() == 0, "examples/jobs does not build");
         return root.resolve("examples/jobs/target/jobs.jar");
-    }
-
-    /** Lets the nodes archive to this location of an {@link S3Server} from their next start on. */
-    void archiveTo(String location) {
-        variables.putAll(S3Server.environment());
-        variables.put("CONSENSO_ARCHIVE_LOCATION", location);
     }
 
     /** Starts the processes that do not run. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -37,7 +38,7 @@ public final class QueueScenario implements Scenario {
         JobOutcomes outcomes = new JobOutcomes(audit);
         HttpServer webhook = QueueLoad.startWebhook(outcomes);
         try (var nodes = new QueueNodes(
-                        launcher, protocol, data, webhook.getAddress().getPort());
+                        launcher, protocol, data, webhook.getAddress().getPort(), Optional.empty());
                 var load = new QueueLoad(nodes, audit, outcomes)) {
             Steps steps = new Steps(nodes, load, outcomes);
             Load.Clients producers = load.start();
