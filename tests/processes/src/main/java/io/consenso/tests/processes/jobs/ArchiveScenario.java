@@ -66,7 +66,9 @@ public final class ArchiveScenario implements Scenario {
             nodes.start();
             nodes.awaitReady();
             listMissing(load, lostNanos);
-            int status = nodes.process("b").post("/queues/mail/jobs", "new").status();
+            int status = nodes.process("b")
+                    .post("/queues/mail/jobs", "new", "Idempotency-Key", "new")
+                    .status();
             require(status == 201, "the restored queue answers a new job with " + status);
             nodes.requireEqualStates();
         } finally {
