@@ -82,7 +82,7 @@ public final class GroupFormation {
         if (isMember() || founders.config().isPresent()) {
             return false;
         }
-        LOG.info("{}: {}", context.name(), setup.engine().describe(members));
+        LOG.info("{}: uses the engine {}", context.name(), setup.engine().describe(members));
         stored.beginFounding(setup.config(members));
         onMembers(members);
         proceed();

@@ -83,7 +83,9 @@ final class ReplicaAssembly {
         LOG.info(
                 "{}: {}",
                 context.name(),
-                setup.founders().map(setup.engine()::describe).orElse(withoutFounders));
+                setup.founders()
+                        .map(founders -> "uses the engine " + setup.engine().describe(founders))
+                        .orElse(withoutFounders));
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
         store = new IntactSnapshots(context, replication.state().feature(DiskState.class));
         // Only a member can be repaired. For others, the store says what is wrong.
