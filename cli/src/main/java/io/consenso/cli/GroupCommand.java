@@ -63,7 +63,9 @@ abstract class GroupCommand extends RemoteCommand {
                 .join();
         return PartitionName.onlySetOf(groups)
                 .orElseThrow(() -> new IllegalArgumentException("Missing required option: '--group=NAME'"
-                        + (groups.isEmpty() ? "; and no node at these addresses lists its groups" : "")));
+                        + (groups.isEmpty()
+                                ? "; and no node at these addresses lists its groups"
+                                : "; the groups are " + ReadingCommand.namesOf(groups))));
     }
 
     /** Runs the command for all partitions. Those that change the members have nothing to do. */

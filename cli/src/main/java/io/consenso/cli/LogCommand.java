@@ -4,6 +4,7 @@ package io.consenso.cli;
 
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.PathText;
 import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.cli.internal.log.GroupLog;
@@ -19,6 +20,7 @@ import io.consenso.runtime.internal.history.Moment;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,8 +100,12 @@ final class LogCommand extends ReadingCommand {
     }
 
     private void printArchived() throws IOException, InterruptedException {
+        boolean isArchive = Archive.isArchive(archive);
         require(
-                Archive.isArchive(archive),
+                isArchive || !Files.notExists(PathText.parse(archive)),
+                ForeignText.quoted(archive) + " does not exist");
+        require(
+                isArchive,
                 ForeignText.quoted(archive) + " is not an archive; name the directory of a node with --data");
         try (ArchiveStore store = ArchiveStore.open(archive)) {
             Archive content = new Archive(store);

@@ -109,11 +109,16 @@ abstract class ReadingCommand extends RemoteCommand {
         return parts;
     }
 
-    private static String onlyName(Collection<String> groups) {
-        List<String> names = groups.stream()
+    /** Returns the choices for {@code --group}, with one name for each set of partitions. */
+    static List<String> namesOf(Collection<String> groups) {
+        return groups.stream()
                 .map(each -> PartitionName.setOf(each).orElse(each))
                 .distinct()
                 .toList();
+    }
+
+    private static String onlyName(Collection<String> groups) {
+        List<String> names = namesOf(groups);
         require(names.size() == 1, "Missing required option: '--group=NAME'; the groups are " + names);
         return names.get(0);
     }

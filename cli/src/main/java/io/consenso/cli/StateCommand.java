@@ -8,6 +8,7 @@ import io.consenso.cli.internal.state.BackupState;
 import io.consenso.cli.internal.state.ShownRow;
 import io.consenso.cli.internal.state.StateSource;
 import io.consenso.client.Admin;
+import io.consenso.runtime.internal.history.Archive;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,6 +88,10 @@ abstract class StateCommand extends ReadingCommand {
     }
 
     private void verifyAndRead() throws IOException {
+        require(
+                Files.isRegularFile(backup) || !Archive.isArchive(backup.toString()),
+                backup
+                        + " is an archive, not a backup; read its rows with LogReplay, or its commands with 'consenso log'");
         require(Files.isRegularFile(backup), backup + " is not a file; 'consenso backup' writes one");
         require(temporary == null || Files.isDirectory(temporary), "--temp-dir must name an existing directory");
         BackupFile.Content content = new BackupFile(backup).verify(this::selection);

@@ -219,6 +219,20 @@ class LogCommandTest {
     }
 
     @Test
+    void tellsAMisspeltArchiveFromAnotherDirectory() {
+        assertThat(nodes.run(2, "log DIR/archiv")).contains("does not exist").doesNotContain("--data");
+        assertThat(nodes.run(2, "log DIR")).contains("is not an archive", "--data");
+    }
+
+    @Test
+    void aCommandThatNeedsTheGroupListsTheGroups() throws IOException {
+        try (Node node = node(network())) {
+            start(node);
+            assertThat(nodes.run(2, "check @a")).containsPattern("--group=NAME'; the groups are \\[\\w+]");
+        }
+    }
+
+    @Test
     void readsBothHistoriesOfAnArchiveAndContinuesAfterDamage() throws IOException {
         nodes.options.archive(directory.resolve("archive").toString()).archiveInterval(Duration.ofMillis(50));
         String old;

@@ -413,6 +413,12 @@ final class StateCommandsTest {
     }
 
     @Test
+    void saysHowToReadTheRowsOfAnArchive() throws IOException {
+        Files.createDirectory(work.resolve("histories"));
+        assertThat(run(Consenso.USAGE, "scan --backup DIR")).contains("is an archive", "LogReplay");
+    }
+
+    @Test
     void refusesContradictoryArguments() {
         assertThat(run(Consenso.USAGE, "scan")).contains("either a running group");
         assertThat(run(Consenso.USAGE, "scan seats --backup DIR --prefix " + (char) 0xFFFD))

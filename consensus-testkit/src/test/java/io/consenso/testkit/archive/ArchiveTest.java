@@ -242,7 +242,8 @@ class ArchiveTest extends ArchiveFixture {
         append(61, 70);
         assertThatThrownBy(() -> history.locate(Moment.LATEST)).hasMessageEndingWith("lists earlier histories");
         snapshot(80, "state");
-        assertThatThrownBy(() -> history.locate(Moment.ofIndex(70))).hasMessageContaining("restored is " + at(80));
+        assertThatThrownBy(() -> history.locate(Moment.ofIndex(70)))
+                .hasMessageContainingAll("restored is " + at(80), "--history");
     }
 
     /** Users store this format, so never change the sample. */

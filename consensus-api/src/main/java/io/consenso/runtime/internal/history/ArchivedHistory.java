@@ -135,7 +135,9 @@ public final class ArchivedHistory implements RecordedHistory {
     private IOException unreachable(Moment moment, LogPoint reached, String cause) throws IOException {
         Optional<LogPoint> last = lastListed(reached);
         List<Manifest> snapshots = Manifest.list(this);
-        String earlier = identity.historyId() == 0 ? "" : "; verify-backup lists earlier histories";
+        String earlier = identity.historyId() == 0
+                ? ""
+                : ". To go further back, use --history; verify-backup lists earlier histories";
         String advice;
         if (last.isPresent()) {
             advice = cause + "; the last moment that can be restored is " + last.get();
