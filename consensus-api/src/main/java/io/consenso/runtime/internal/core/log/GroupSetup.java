@@ -93,7 +93,7 @@ public record GroupSetup<M>(
     static String describe(Continuation continuation) {
         if (continuation.getOfBackup()) {
             return "restored on " + continuation.getReplica() + " from a backup of entry " + continuation.getLastIndex()
-                    + " at " + Instant.ofEpochMilli(continuation.getTimeMillis());
+                    + " and started at " + Instant.ofEpochMilli(continuation.getTimeMillis());
         }
         return "continued by " + continuation.getReplica() + " alone after entry " + continuation.getLastIndex()
                 + ", without " + continuation.getLostList() + ", by order of " + continuation.getAuthor() + " at "
