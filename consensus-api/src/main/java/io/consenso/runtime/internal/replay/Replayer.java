@@ -70,6 +70,13 @@ public final class Replayer implements Closeable {
             replayer.requireAhead(end);
             if (from != null) {
                 replayer.runTo(from);
+            } else if (history instanceof ArchivedHistory archived
+                    && archived.identity().historyId() != 0) {
+                LOG.warn(
+                        "the replay begins with {} in {}, which began after a restore or a recovery."
+                                + " For commands before that, select the former history with history(id)",
+                        replayer.point(),
+                        history);
             }
             return replayer;
         } catch (Throwable t) {

@@ -76,7 +76,7 @@ class ReplaySourceTest extends ArchivedGroupTest {
                     .map(step -> step.method() + step.rows(ITEMS).keySet())
                     .containsExactly("sessionExpired[expired]", "apply[a]");
             assertThat(replay.query("a")).isEqualTo("101");
-            assertThat(warnings.take()).isEmpty();
+            assertThat(warnings.take()).singleElement().asString().contains("after a restore", "history(id)");
         }
         try (var replay = archived().start(SCHEMA, new Stock())) {
             assertThat(replay.compareWithSeals().difference()).isPresent();
