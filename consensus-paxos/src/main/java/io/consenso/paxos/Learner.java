@@ -441,6 +441,10 @@ final class Learner {
                 meta.index() <= state.chosen(),
                 "a snapshot ends at " + meta.index() + ", but the last chosen slot is " + state.chosen());
         state.hasSnapshot(meta);
+        if (compactTo < meta.index() && state.storedChosen() < meta.index()) {
+            // Otherwise a restart would drop all records up to the snapshot; see Recovery.
+            state.storeChosen();
+        }
         long index = Math.min(compactTo, meta.index());
         if (index > state.records().floor().index()) {
             state.records().compactTo(new LogPosition(index, state.records().ballotAt(index)));

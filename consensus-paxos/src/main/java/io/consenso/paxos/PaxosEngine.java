@@ -59,6 +59,7 @@ final class PaxosEngine implements Engine<Message> {
 
     private Progress progress;
     private Membership members;
+    private boolean isStopping;
 
     PaxosEngine(PaxosState state) {
         this.state = state;
@@ -200,6 +201,7 @@ final class PaxosEngine implements Engine<Message> {
 
     @Override
     public void resign() {
+        isStopping = true;
         if (proposer.phase() instanceof Leading leading) {
             leading.transfer().resign();
         }
@@ -326,6 +328,10 @@ final class PaxosEngine implements Engine<Message> {
         proposer.phase().beforePoll();
         learner.beforePoll();
         quorumReads.beforePoll();
+        if (isStopping) {
+            // The last snapshot follows the last poll, and the stored watermark must cover it; see Recovery.
+            state.storeChosen();
+        }
         Log.Batch persist = state.drainWrite();
         return new Ready<>(
                 state.lastBatch(),

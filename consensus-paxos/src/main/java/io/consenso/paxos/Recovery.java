@@ -50,8 +50,8 @@ final class Recovery {
         Records records = new Records(log, snapshotIndex);
         long chosen = chosen(records, stored.watermark());
         if (boot.snapshot().isPresent() && snapshotIndex > chosen) {
-            // The replica crashed after it installed the snapshot and before it compacted the log. Records below the
-            // snapshot may be votes for values that were not chosen.
+            // The replica crashed between the snapshot and its next write. If the snapshot came from a peer, records
+            // below it may be votes for values that were not chosen.
             records.compactTo(boot.snapshot().get().position());
             chosen = snapshotIndex;
         }

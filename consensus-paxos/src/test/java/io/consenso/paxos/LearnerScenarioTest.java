@@ -315,6 +315,31 @@ class LearnerScenarioTest {
     }
 
     @Test
+    void aSnapshotStoresTheWatermarkEvenIfItCompactsNothing() {
+        EngineHarness harness = new EngineHarness().start();
+        harness.receive(N2, accept(OLD, 0, entry(1, OLD, "a"))).pollAndPersist();
+        harness.engine().committedElsewhere(new LogPosition(1, OLD));
+        assertThat(harness.pollAndPersist().persist().isEmpty()).isTrue();
+        harness.engine().snapshotTaken(meta(1, OLD), 0);
+        harness.pollAndPersist();
+        assertThat(harness.hardState().watermark()).isOne();
+    }
+
+    @Test
+    void aReplicaThatWillStopStoresEachNewWatermark() {
+        EngineHarness harness = new EngineHarness().start();
+        harness.receive(N2, accept(OLD, 0, entry(1, OLD, "a"), entry(2, OLD, "b")))
+                .pollAndPersist();
+        harness.engine().resign();
+        for (long slot = 1; slot <= 2; slot++) {
+            assertThat(harness.pollAndPersist().persist().isEmpty()).isTrue();
+            harness.engine().committedElsewhere(new LogPosition(slot, OLD));
+            harness.pollAndPersist();
+            assertThat(harness.hardState().watermark()).isEqualTo(slot);
+        }
+    }
+
+    @Test
     void p27_aRequestForCompactedEntriesIsAnsweredWithASnapshotOffer() {
         EngineHarness harness = new EngineHarness()
                 .knowing(OLD, 2, entry(1, OLD, "a"), entry(2, OLD, "b"))

@@ -265,14 +265,6 @@ public final class Archiver extends LoopTask implements MetricSource {
         return schedule.archived() > 0 ? schedule.archived() : floorAtStart;
     }
 
-    /**
-     * Returns whether the log must outlast a stop. Multi-Paxos drops it at the start if a snapshot is ahead of the stored
-     * watermark, as the one of a closing replica often is. Any thread.
-     */
-    public boolean hasBacklog() {
-        return schedule.isBehind(logJob.isFailing(), host.nanoTime());
-    }
-
     /** Returns what an operator should know. Any thread. */
     public Optional<String> advice() {
         long now = host.nanoTime();

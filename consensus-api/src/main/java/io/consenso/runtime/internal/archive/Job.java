@@ -27,7 +27,7 @@ final class Job {
     private final Backoff retry;
     private final Runnable onFailure;
     private boolean isRunning;
-    private volatile long failsSinceNanos = LoopTask.NEVER;
+    private long failsSinceNanos = LoopTask.NEVER;
     private volatile Optional<String> failure = Optional.empty();
     private volatile CompletableFuture<?> ended = CompletableFuture.completedFuture(true);
 
@@ -44,12 +44,7 @@ final class Job {
         if (isRunning) {
             return LoopTask.NEVER;
         }
-        return isFailing() ? retry.dueAtNanos() : dueAtNanos;
-    }
-
-    /** Returns whether the last step has failed. Any thread. */
-    boolean isFailing() {
-        return failsSinceNanos != LoopTask.NEVER;
+        return failsSinceNanos != LoopTask.NEVER ? retry.dueAtNanos() : dueAtNanos;
     }
 
     /** Runs a step after the previous one. Passes its result to the loop lane, unless the replica has stopped. */

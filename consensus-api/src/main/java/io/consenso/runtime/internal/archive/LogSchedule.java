@@ -159,12 +159,6 @@ final class LogSchedule {
         return owes() && since != NEVER ? nowNanos - since : 0;
     }
 
-    /** Returns whether entries wait for a store that fails or is slow, also on a follower. Any thread. */
-    boolean isBehind(boolean isFailing, long nowNanos) {
-        long since = behindSinceNanos;
-        return since != NEVER && (isFailing || nowNanos - since > 3 * checkNanos);
-    }
-
     /** Returns whether the lag needs an operator. Any thread. */
     boolean isLate(long nowNanos) {
         return lagNanos(nowNanos) > 3 * checkNanos;

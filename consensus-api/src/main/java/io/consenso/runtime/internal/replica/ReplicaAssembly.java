@@ -6,7 +6,6 @@ import io.consenso.DiskState;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.archive.Archiver;
 import io.consenso.runtime.internal.commandlog.LogServer;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
@@ -205,7 +204,6 @@ final class ReplicaAssembly {
         boolean isHealthy = loop.end().fault().isEmpty()
                 && features.space.refusal().isEmpty()
                 && features.repairs.describe().isEmpty()
-                && features.archiver().filter(Archiver::hasBacklog).isEmpty()
                 && store.damage().isEmpty();
         return SnapshotPolicy.asksAtClose(context.options(), reliesOnLog, canWait, isHealthy);
     }

@@ -154,11 +154,43 @@ class ArchiveFaultsTest extends ArchivingTest {
         proposeMany(only, 10, "c");
         run(2_000);
         close(only);
+        assertThat(hooks(only).snapshots).isOne();
         cluster.crash(only);
         restart(only);
         store.setFailing(false);
         run(10_000);
         assertThat(assertComplete(only)).isZero();
+    }
+
+    @Test
+    void theBacklogSurvivesACrashWithNoEntryAfterTheSnapshot() throws IOException {
+        PeerId leader = startArchived();
+        store.setFailing(true);
+        proposeMany(leader, 10, "c");
+        run(5_000);
+        cluster.peers().forEach(this::checkpoint);
+        run(100);
+        cluster.peers().forEach(cluster::crash);
+        cluster.peers().forEach(this::restart);
+        store.setFailing(false);
+        run(20_000);
+        assertThat(assertComplete(cluster.awaitLeader(SOON))).isZero();
+    }
+
+    @Test
+    void theBacklogSurvivesTheSnapshotOfAFollowerThatCloses() {
+        PeerId leader = startArchived();
+        PeerId follower = others(leader).get(0);
+        long archived = log(leader).lastIndex();
+        store.setFailing(true);
+        proposeMany(leader, 10, "c");
+        run(2_000);
+        close(follower);
+        assertThat(hooks(follower).snapshots).isOne();
+        cluster.crash(follower);
+        restart(follower);
+        run(1_000);
+        assertThat(log(follower).floor().index()).isLessThan(archived);
     }
 
     @Test
