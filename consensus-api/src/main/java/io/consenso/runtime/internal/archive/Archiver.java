@@ -221,11 +221,9 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     private void onSnapshotStep(SnapshotCopier.Next next) {
         long now = host.nanoTime();
-        // The state machine of such a replica may write empty snapshots.
-        boolean reliesOnLog = context.implied().postponesSnapshots()
-                && snapshots.store().latest().isEmpty();
+        // A state machine that has never taken a snapshot may rely on its log, and have only a stub.
         if (next == SnapshotCopier.Next.AFTER_LOCAL_SNAPSHOT
-                && !reliesOnLog
+                && snapshots.store().latest().isPresent()
                 && loop.apply().appliedIndex() > trustedAfter) {
             snapshots.demand().take();
         }

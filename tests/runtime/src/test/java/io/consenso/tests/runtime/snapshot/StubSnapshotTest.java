@@ -9,6 +9,7 @@ import io.consenso.Command;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState.Snapshot;
 import io.consenso.StateMachine;
+import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -71,6 +72,28 @@ class StubSnapshotTest extends ClusterTest<StateMachine> {
     void closeTakesNoSnapshotIfSnapshotsAreTurnedOff() {
         turnSnapshotsOff();
         assertThat(countAcrossARestart()).isEqualTo(2);
+    }
+
+    @Test
+    void aGapInTheArchiveCausesNoFirstSnapshot() {
+        turnSnapshotsOff();
+        MemoryArchiveStore store = new MemoryArchiveStore();
+        options.snapshotOnClose(false).archive(store);
+        PeerId old = start(3, 1);
+        for (int i = 0; i < 2; i++) {
+            cluster.await(send(old, "command"), SOON);
+            run(30_000);
+        }
+        store.objects().remove(store.keys("/log/").get(0));
+        PeerId next = others(old).get(0);
+        cluster.await(cluster.transferLeadership(old, next), SOON);
+        run(10_000);
+        String advice = cluster.replica(next).orElseThrow().advice().orElse("");
+        cluster.crash(next);
+        cluster.restart(next);
+        run(5_000);
+        assertThat(cluster.machine(next).query(Bytes.EMPTY).toLong()).isEqualTo(2);
+        assertThat(advice).contains("has a gap");
     }
 
     @Test
