@@ -67,6 +67,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private long snapshotAtNanos = NEVER;
     private volatile long stoppedAtNanos = NEVER;
     private volatile boolean isFlushed;
+    private volatile boolean lacksSnapshot;
     private volatile boolean isClosed;
 
     private record Copiers(LogCopier log, SnapshotCopier snapshots) {}
@@ -299,16 +300,21 @@ public final class Archiver extends LoopTask implements MetricSource {
     @Override
     protected void onStop(ConsensusException.Halted reason) {
         stoppedAtNanos = host.nanoTime();
+        lacksSnapshot = health.needsSnapshot();
         Copiers known = copiers;
         if (known != null && (schedule.owes() || loop.isLeader())) {
             var round = new LogCopier.Round(true, schedule.owedTo(), idleAtMillis());
-            logJob.run(() -> flush(known.log(), round), any -> {});
+            logJob.run(() -> flush(known, round), any -> {});
         }
     }
 
-    private boolean flush(LogCopier log, LogCopier.Round round) throws IOException {
+    private boolean flush(Copiers known, LogCopier.Round round) throws IOException {
         while (!isClosed && !isFlushed) {
-            isFlushed = log.run(round).end().index() >= round.copyTo();
+            LogCopier.Result result = known.log().run(round);
+            isFlushed = result.end().index() >= round.copyTo();
+            if (isFlushed) {
+                lacksSnapshot = known.snapshots().hasGap(result);
+            }
         }
         return isFlushed;
     }
@@ -325,6 +331,12 @@ public final class Archiver extends LoopTask implements MetricSource {
             known.snapshots().close();
             if (schedule.owes() && !isFlushed) {
                 warn("stops before its last entries are archived; another member or the next start copies them");
+            }
+            if (lacksSnapshot) {
+                LOG.warn(
+                        "{}: stops while the archive lacks a snapshot to restore the latest moment; keep the data until"
+                                + " another member or the next start has copied one",
+                        context.name());
             }
         }
         context.node().archives().release(shared);

@@ -94,6 +94,16 @@ final class SnapshotCopier {
                 && (facts.log().jumps() != checkedJumps || pays(facts));
     }
 
+    /** Returns whether the end of the archived log cannot be restored. Any worker. */
+    boolean hasGap(LogCopier.Result log) throws IOException {
+        if (log.jumps() == checkedJumps) {
+            return false;
+        }
+        LogCoverage coverage = target.coverage();
+        LogPoint found = coverage.newestSnapshot();
+        return coverage.endFrom(found.index()).orElse(found).index() < log.end().index();
+    }
+
     /** Returns the local snapshot if it may become the newest one of the archive. */
     private Optional<Stored> candidate(Facts facts) {
         return store.latest().filter(local -> local.meta().index() > Math.max(newest.index(), facts.trustedAfter()));

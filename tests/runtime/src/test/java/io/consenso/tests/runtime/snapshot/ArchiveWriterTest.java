@@ -157,9 +157,7 @@ class ArchiveWriterTest extends ArchivingTest {
         assertThat(warnings.take()).anyMatch(line -> line.contains("has lost its objects"));
     }
 
-    @Test
-    void aRestoredGroupBeginsAHistoryOfItsOwn() throws IOException {
-        long end = log(startArchived()).lastIndex();
+    private PeerId startRestored() {
         prepare(1, 2);
         cluster.storage((node, storage) -> {
             try {
@@ -169,7 +167,40 @@ class ArchiveWriterTest extends ArchivingTest {
             }
             return storage;
         });
-        PeerId leader = cluster.start().awaitLeader(SOON);
+        return cluster.start().awaitLeader(SOON);
+    }
+
+    @Test
+    void aCloseBeforeTheFirstSnapshotOfARestoredGroupIsArchivedWarns() {
+        startArchived();
+        PeerId only = startRestored();
+        cluster.storage((node, storage) -> storage);
+        store.setFaults((call, key) -> key.contains("/chunks/") ? Fault.FAIL : Fault.NONE);
+        // Before the first round, and during the upload.
+        for (int millis : List.of(1, 10_000)) {
+            assertThat(warningsOfACloseAfter(only, millis)).anyMatch(line -> line.contains("lacks a snapshot"));
+        }
+        store.setFailing(false);
+        for (int millis : List.of(10_000, 1)) {
+            assertThat(warningsOfACloseAfter(only, millis)).isEmpty();
+        }
+    }
+
+    private List<String> warningsOfACloseAfter(PeerId only, int millis) {
+        propose(only, "command");
+        run(millis);
+        warnings.take();
+        close(only);
+        List<String> lines = warnings.take();
+        cluster.crash(only);
+        restart(only);
+        return lines;
+    }
+
+    @Test
+    void aRestoredGroupBeginsAHistoryOfItsOwn() throws IOException {
+        long end = log(startArchived()).lastIndex();
+        PeerId leader = startRestored();
         assertThat(propose(leader, "second")).isEqualTo(2);
         run(2_000);
         Archive archive = new Archive(store);
