@@ -63,7 +63,6 @@ final class ArchivingGroup implements AutoCloseable {
     private Optional<PeerId> lastLeader = Optional.empty();
     private long firstIndex;
     private boolean isGapReported;
-    private boolean isUpgradedUnarchived;
     private int version;
 
     /** Creates a group that begins with this version, and migrates to the next one. */
@@ -104,11 +103,6 @@ final class ArchivingGroup implements AutoCloseable {
     /** Runs the history to its end, and leaves the final content of the archive in the given store. */
     PastHistory run(MemoryArchiveStore remains) {
         runFaults();
-        if (isUpgradedUnarchived && isGapReported) {
-            // An upgrade drops entry 1 even if the archive lacks it; see OldestVersion.
-            firstIndex = setting.query(cluster, leader()).index();
-            setting.count("upgrade before the first upload");
-        }
         PastHistory.Gap gap = setting.exceedsBacklog() ? exceedBacklog() : PastHistory.Gap.NONE;
         // Some advice stays for a minute after its cause.
         for (int second = 0; second < 60 && advice().contains("archive"); second++) {
@@ -155,8 +149,12 @@ final class ArchivingGroup implements AutoCloseable {
     }
 
     private void upgrade() {
+        if (archive.copy().keys("/log/").isEmpty()) {
+            // An upgrade drops entry 1 even if the archive lacks it. ArchiveFaultsTest has that case.
+            simulation.after(Duration.ofSeconds(1), this::upgrade);
+            return;
+        }
         version++;
-        isUpgradedUnarchived = archive.copy().keys("/log/").isEmpty();
         for (int millis = 0; millis < 5_000; millis += 20) {
             simulation.after(Duration.ofMillis(millis), () -> cluster.leader().ifPresent(this::noteAbsent));
         }

@@ -13,6 +13,7 @@ import io.consenso.StateMachine;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.runtime.Backup;
+import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -222,6 +223,19 @@ class SupportedVersionsTest extends ClusterTest<SupportedVersionsTest.Counter> {
 
         restartAll(1, 2);
         run(15_000);
+        cluster.peers().forEach(this::checkpoint);
+        restartAll(2, 2);
+        assertNewDiskGets(100);
+    }
+
+    @Test
+    void aNewDiskGetsNoOldLogThatOnlyWaitsForTheArchive() {
+        MemoryArchiveStore store = new MemoryArchiveStore();
+        store.setFailing(true);
+        options.archive(store);
+        start(3, 1);
+        count();
+        restartAll(1, 2);
         cluster.peers().forEach(this::checkpoint);
         restartAll(2, 2);
         assertNewDiskGets(100);
