@@ -12,6 +12,7 @@ import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.LogCoverage;
 import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Entry;
@@ -178,7 +179,11 @@ class LogCommandTest {
             Archive archive = new Archive(store);
             LogPoint end = archive.history("g", identity).end();
             archive.writer("g", identity, 1, LONG).heartbeat(end.index(), end.timeMillis());
-            while (archive.history("g", identity).logEnd().index() >= second) {
+            while (new LogCoverage(archive.history("g", identity))
+                            .endFrom(0)
+                            .orElseThrow()
+                            .index()
+                    >= second) {
                 Files.delete(segmentWith(second));
             }
             assertThat(nodes.run(1, "log DIR/archive")).containsSubsequence("first", "are missing");

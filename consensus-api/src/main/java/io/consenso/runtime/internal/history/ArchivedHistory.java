@@ -61,19 +61,6 @@ public final class ArchivedHistory implements RecordedHistory {
         return entries;
     }
 
-    /** Returns the last entry of the last segment, or {@link LogPoint#ZERO}. */
-    public LogPoint logEnd() throws IOException {
-        // Backwards, because some servers end a listing early among the emptied folders of the expired log.
-        List<Manifest> snapshots = Manifest.list(this);
-        for (int i = snapshots.size() - 1; i >= 0; i--) {
-            Segment segment = Segment.next(log.segmentsAfter(snapshots.get(i).index() - 1));
-            if (segment != null) {
-                return log.lastEnd(segment.last(), Moment.LATEST);
-            }
-        }
-        return log.lastEnd(LogPoint.ZERO, Moment.LATEST);
-    }
-
     /** Returns the last entry in a segment or a snapshot, or {@link LogPoint#ZERO}. A gap may precede it. */
     public LogPoint end() throws IOException {
         return endFrom(LogPoint.ZERO);

@@ -43,7 +43,7 @@ class DirectoryArchiveTest extends DirectoryTest {
         append(leader, "upper");
         compact(leader);
         run(2_000);
-        assertThat(history().logEnd().index()).isEqualTo(cluster.status(leader).commitIndex());
+        assertThat(history().end().index()).isEqualTo(cluster.status(leader).commitIndex());
         assertThat(history().snapshots()).isEmpty();
 
         run(60_000);
