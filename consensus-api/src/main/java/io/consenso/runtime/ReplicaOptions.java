@@ -176,7 +176,7 @@ public final class ReplicaOptions {
     /** An application that has put off all snapshots may have no working {@code snapshot} and {@code restore}. */
     boolean postponesSnapshots() {
         Builder defaults = builder();
-        return set.snapshotOnClose.isEmpty()
+        return !set.snapshotOnClose.orElse(false)
                 && set.snapshotEntries > defaults.snapshotEntries
                 && set.snapshotBytes > defaults.snapshotBytes
                 && set.snapshotInterval.compareTo(defaults.snapshotInterval) > 0;

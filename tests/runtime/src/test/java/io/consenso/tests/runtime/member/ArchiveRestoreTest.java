@@ -289,6 +289,12 @@ class ArchiveRestoreTest extends ReplicaTest {
     }
 
     @Test
+    void aStubIsAlsoNoticedIfTheSnapshotAtCloseIsTurnedOff() {
+        options.snapshotOnClose(false);
+        aStubOfASnapshotDoesNotReplaceTheLog();
+    }
+
+    @Test
     void aStubOfASnapshotDoesNotReplaceTheLog() {
         options.snapshotEvery(Long.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(365));
         prepareRestore(indexOf(2));
