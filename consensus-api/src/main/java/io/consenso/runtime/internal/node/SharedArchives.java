@@ -63,6 +63,9 @@ public final class SharedArchives {
                 .orElseGet(() -> new Shared(host, options));
         if (shared.users++ == 0) {
             open.add(shared);
+            if (shared.location.isPresent()) {
+                LOG.info("the archive is at {}", shared.store);
+            }
         }
         return shared;
     }
