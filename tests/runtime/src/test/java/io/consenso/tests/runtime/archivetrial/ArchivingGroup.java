@@ -63,6 +63,7 @@ final class ArchivingGroup implements AutoCloseable {
     private Optional<PeerId> lastLeader = Optional.empty();
     private long firstIndex;
     private boolean isGapReported;
+    private boolean isUpgradedUnarchived;
     private int version;
 
     /** Creates a group that begins with this version, and migrates to the next one. */
@@ -103,6 +104,11 @@ final class ArchivingGroup implements AutoCloseable {
     /** Runs the history to its end, and leaves the final content of the archive in the given store. */
     PastHistory run(MemoryArchiveStore remains) {
         runFaults();
+        if (isUpgradedUnarchived && isGapReported) {
+            // An upgrade drops entry 1 even if the archive lacks it; see OldestVersion.
+            firstIndex = firstArchivedSnapshot();
+            setting.count("upgrade before the first upload");
+        }
         PastHistory.Gap gap = setting.exceedsBacklog() ? exceedBacklog() : PastHistory.Gap.NONE;
         // Some advice stays for a minute after its cause.
         for (int second = 0; second < 60 && advice().contains("archive"); second++) {
@@ -128,6 +134,12 @@ final class ArchivingGroup implements AutoCloseable {
         return new PastHistory(identity, states, firstIndex, lastIndex, gap, migrating, endMillis);
     }
 
+    private long firstArchivedSnapshot() {
+        String key = archive.copy().keys("/snapshots/").get(0);
+        int name = key.lastIndexOf('/') + 1;
+        return Long.parseLong(key.substring(name, key.indexOf('-', name)));
+    }
+
     private void runFaults() {
         Faults faults = FaultSchedule.draw(random, FAULTS, cluster.peers().size(), FAULTY)
                 .applyToAll(List.of(cluster));
@@ -149,12 +161,8 @@ final class ArchivingGroup implements AutoCloseable {
     }
 
     private void upgrade() {
-        if (archive.copy().keys("/log/").isEmpty()) {
-            // An upgrade drops entry 1 even if the archive lacks it. ArchiveFaultsTest has that case.
-            simulation.after(Duration.ofSeconds(1), this::upgrade);
-            return;
-        }
         version++;
+        isUpgradedUnarchived = archive.copy().keys("/log/").isEmpty();
         for (int millis = 0; millis < 5_000; millis += 20) {
             simulation.after(Duration.ofMillis(millis), () -> cluster.leader().ifPresent(this::noteAbsent));
         }
