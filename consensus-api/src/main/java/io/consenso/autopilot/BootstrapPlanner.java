@@ -111,7 +111,7 @@ record BootstrapPlanner(GroupView now) {
                 .or(() -> unwanted(wanted))
                 .or(() -> blocker(
                         wanted, report -> report.phase() == Phase.EMPTY || report.equals(now.own()), "use the backup"))
-                .orElseGet(() -> new Step.Found(Membership.of(List.of(now.self()))));
+                .orElseGet(() -> new Step.Found(Membership.of(List.of(now.self())), /* isRestored= */ true));
     }
 
     /**
@@ -153,7 +153,8 @@ record BootstrapPlanner(GroupView now) {
     private Step found(Optional<Membership> begun, Set<PeerId> founders) {
         try {
             return new Step.Found(
-                    begun.orElseGet(() -> Membership.of(founders, now.saying(founders, Report::isWitness))));
+                    begun.orElseGet(() -> Membership.of(founders, now.saying(founders, Report::isWitness))),
+                    /* isRestored= */ false);
         } catch (IllegalArgumentException e) {
             return Step.Wait.fault("cannot found a group: " + e.getMessage());
         }

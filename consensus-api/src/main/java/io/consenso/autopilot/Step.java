@@ -37,10 +37,11 @@ sealed interface Step {
     }
 
     /** This replica begins to form a group. */
-    record Found(Membership founders) implements Step {
+    record Found(Membership founders, boolean isRestored) implements Step {
         @Override
         public Optional<Advice> advice() {
-            return Optional.of(Advice.expected("founds the group " + founders));
+            return Optional.of(Advice.expected(
+                    isRestored ? "starts the group from the restored data" : "founds the group " + founders));
         }
     }
 

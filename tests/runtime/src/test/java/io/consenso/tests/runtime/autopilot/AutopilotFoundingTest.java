@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.tests.runtime.fixture.OperatorLog;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -305,8 +306,13 @@ class AutopilotFoundingTest extends PilotedTest {
 
         cluster.peers().forEach(cluster::crash);
         wipe(2, 3);
-        boot(1);
-        awaitVoters(1, 2, 3);
+        try (var log = new OperatorLog()) {
+            boot(1);
+            awaitVoters(1, 2, 3);
+            assertThat(log.take())
+                    .noneMatch(line -> line.contains("founds"))
+                    .contains("INFO default/n1: starts the group from the restored data");
+        }
         assertThat(texts(n(3))).containsExactly("first");
     }
 
