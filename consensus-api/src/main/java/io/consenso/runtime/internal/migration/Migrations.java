@@ -236,10 +236,6 @@ public final class Migrations implements StatePart {
             }
             LOG.warn("{}: the state machine's versionRaised() threw at entry {}", context.name(), index, e);
         }
-        reached(version, index);
-    }
-
-    private void reached(int version, long index) {
         inEffect = version;
         LOG.info("{}: the group has version {} of the application from entry {} on", context.name(), version, index);
     }
@@ -350,7 +346,8 @@ public final class Migrations implements StatePart {
                 effects.end(false);
             }
         }
-        reached(version, index);
+        inEffect = version;
+        LOG.info("{}: the snapshot at {} has version {} of the application", context.name(), index, version);
     }
 
     private static IllegalStateException halting(String method, int version, long index, String remedy, Exception e) {

@@ -106,7 +106,9 @@ final class Applier {
     void restore(SnapshotHeader header, long index) {
         replication.requireSame(header.getStyle(), "the snapshot at " + index);
         answers.stateEnds();
-        raise(EntryCodec.fromProto(header.getVersion()), index);
+        if (raise(EntryCodec.fromProto(header.getVersion()))) {
+            LOG.info("{}: the snapshot at {} has version {} of the library", context.name(), index, version.library());
+        }
 
         changedAt = header.getChangedAt();
         identity = IdentityCodec.decode(header.getIdentity());
@@ -230,7 +232,13 @@ final class Applier {
             changedAt = atIndex;
         }
         Version before = version;
-        raise(batch.version().orElseThrow(), atIndex);
+        if (raise(batch.version().orElseThrow())) {
+            LOG.info(
+                    "{}: the group has version {} of the library from entry {} on",
+                    context.name(),
+                    version.library(),
+                    atIndex);
+        }
         for (StatePart part : parts.all) {
             part.onVersion(entry, before, version);
         }
@@ -257,19 +265,15 @@ final class Applier {
         }
     }
 
-    /** Raises the version of the group. Throws if this build does not support it, before anything else is applied. */
-    private void raise(Version to, long atIndex) {
+    /**
+     * Raises the version of the group, and returns whether that of the library has risen. Throws if this build does not
+     * support it, before anything else is applied.
+     */
+    private boolean raise(Version to) {
         SupportedVersion.require(to, context.version());
         Version before = version;
         version = before.union(to);
-
-        if (version.library() > before.library()) {
-            LOG.info(
-                    "{}: the group has version {} of the library from entry {} on",
-                    context.name(),
-                    version.library(),
-                    atIndex);
-        }
+        return version.library() > before.library();
     }
 
     private int applyBlock(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.tests.runtime.fixture.OperatorLog;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -111,5 +112,28 @@ class GroupLogTest extends PilotedTest {
         run(20_000);
         assertThat(advice(1)).contains("loses every command", "delete their data");
         assertThat(log.take()).containsExactly("WARN default/n1: " + advice(1));
+    }
+
+    @Test
+    void aVersionDoesNotSeemToBeginAtASnapshot() {
+        options.libraryVersion(5).version(2);
+        formed(3, 1, 2, 3);
+        run(5_000);
+        assertThat(versionLines())
+                .anyMatch(line -> line.matches(".*the group has version 5 of the library from entry \\d+ on"))
+                .anyMatch(line -> line.matches(".*the group has version 2 of the application from entry \\d+ on"));
+
+        long index = cluster.await(cluster.checkpoint(n(1)), SOON).index();
+        cluster.crash(n(1));
+        restart(n(1));
+        settle();
+        String snapshot = "INFO default/n1: the snapshot at " + index;
+        assertThat(versionLines())
+                .containsExactly(
+                        snapshot + " has version 5 of the library", snapshot + " has version 2 of the application");
+    }
+
+    private List<String> versionLines() {
+        return log.take().stream().filter(line -> line.contains("has version")).toList();
     }
 }
