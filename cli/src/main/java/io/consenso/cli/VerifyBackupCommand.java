@@ -8,6 +8,7 @@ import io.consenso.cli.internal.PartitionsBackup;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.internal.history.Archive;
 import io.consenso.spi.ArchiveStore;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,19 +16,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Checks a backup or an archive without restoring it. */
 @NullUnmarked // picocli fills the fields
 @Command(name = "verify-backup", description = "Offline: checks a backup or an archive, and prints what it contains.")
 final class VerifyBackupCommand extends PrintingCommand {
     @Parameters(paramLabel = "FILE", description = "The backup, or the directory or URL of an archive.")
-    private Path file;
-
-    @Spec
-    private CommandSpec command;
+    private String location;
 
     /** The ids are named as in the output of {@code identity}. What the backup does not contain is null. */
     record Result(long index, String name, String group, String history) {
@@ -55,14 +51,15 @@ final class VerifyBackupCommand extends PrintingCommand {
 
     @Override
     public Integer call() throws IOException {
-        // A path has lost the double slash of a URL.
-        String location =
-                command.positionalParameters().get(0).originalStringValues().get(0);
-        boolean isArchive = Files.exists(file) ? Files.isDirectory(file) : Archive.isArchive(location);
-        return isArchive ? verifyArchive(location) : verifyFile();
+        // The name of a backup may look like a URL.
+        if (Archive.isArchive(location) && !new File(location).isFile()) {
+            return verifyArchive();
+        }
+        Path file = Arguments.path(location);
+        return Files.isDirectory(file) ? verifyArchive() : verifyFile(file);
     }
 
-    private int verifyArchive(String location) throws IOException {
+    private int verifyArchive() throws IOException {
         ArchiveReport report;
         try (ArchiveStore store = ArchiveStore.open(location);
                 Progress progress = new Progress("checking the archive")) {
@@ -72,7 +69,7 @@ final class VerifyBackupCommand extends PrintingCommand {
         return report.isIntact() ? 0 : Consenso.FAILED;
     }
 
-    private int verifyFile() throws IOException {
+    private int verifyFile(Path file) throws IOException {
         BackupFile.Content content = new BackupFile(file).verify();
         List<Result> results = content.groups().stream().map(Result::of).toList();
         if (content.partitions().isEmpty()) {

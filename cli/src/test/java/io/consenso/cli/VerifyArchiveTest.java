@@ -70,6 +70,12 @@ class VerifyArchiveTest {
         assertThat(directory).isEmptyDirectory();
     }
 
+    @Test
+    void aUrlIsNotParsedAsAPath() {
+        // Windows refuses the colon in a path, but Linux only the last character.
+        assertThat(verify(2, "unknown://archive/\0")).contains("unknown").doesNotContain("is not a path");
+    }
+
     private HistoryWriter write(String group) throws IOException {
         HistoryWriter writer = new Archive(ArchiveStore.open(directory.toString()))
                 .writer(group, new GroupIdentity(0xA1, 0), 1, Duration.ofDays(1));
