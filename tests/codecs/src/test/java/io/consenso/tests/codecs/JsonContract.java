@@ -414,6 +414,16 @@ abstract class JsonContract extends CodecContract {
                 new Sample<>(codec, new Bag(null, null, Map.of("\ud83d\ude00", 1))), "{'counts':{'\ud83d\ude00':1}}");
     }
 
+    @Test
+    void onlyTheCauseHasTheWordsOfTheParser() {
+        assertThatThrownBy(() -> codec(Bag.class).decode(json("{'cuonts':{}}")))
+                .isInstanceOf(CodecException.class)
+                .satisfies(thrown -> assertThat(thrown)
+                        .hasMessage(thrown.getCause().getClass().getName()))
+                .cause()
+                .hasMessageContaining("cuonts");
+    }
+
     record Share(@JsonValue double value) {}
 
     @Test
