@@ -8,11 +8,13 @@ import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.divergence.SealReader.SealedCall;
 import io.consenso.spi.MalformedFrameException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ final class DifferenceText {
     private static final int TEXT_BYTES_MAX = 160;
     private static final int HEX_BYTES_MAX = 32;
     private static final Pattern WORDS = Pattern.compile("[\\p{L}\\p{Print}]{3,}");
+    private static final Pattern TEXT_FIELD = Pattern.compile("\\G([^\\p{Cc}\\ufffd]+)\\x00\\x01");
 
     private DifferenceText() {}
 
@@ -101,8 +104,27 @@ final class DifferenceText {
         };
     }
 
-    /** Adds the words in a binary key, such as that of an index, which mixes text with numbers and separators. */
+    /** Guesses the fields that {@code FieldEncoding} has written: texts at the beginning, and a long at the end. */
     static String showKey(Bytes key) {
+        List<String> fields = new ArrayList<>();
+        Matcher text = TEXT_FIELD.matcher(
+                key.slice(0, Math.min(key.length(), TEXT_BYTES_MAX)).toUtf8());
+        Bytes rest = key;
+        while (text.find()) {
+            fields.add(show(Bytes.ofUtf8(text.group(1))));
+            rest = rest.slice(Bytes.ofUtf8(text.group()).length(), rest.length());
+        }
+        if (rest.length() == Long.BYTES && rest.toLong() >>> 48 == 0x8000) {
+            // The sign bit of a field is inverted. A plain long is hardly ever this low.
+            fields.add(Long.toString(rest.toLong() ^ Long.MIN_VALUE));
+        } else if (rest.length() > 0 || fields.isEmpty()) {
+            fields.add(showWithWords(rest));
+        }
+        return fields.size() == 1 ? fields.get(0) : "(" + String.join(", ", fields) + ")";
+    }
+
+    /** Adds the words in a binary key, such as that of an index, which mixes text with numbers and separators. */
+    private static String showWithWords(Bytes key) {
         String shown = show(key);
         List<String> words = WORDS.matcher(
                         key.slice(0, Math.min(key.length(), TEXT_BYTES_MAX)).toUtf8())

@@ -25,4 +25,9 @@ public interface OutcomeObserver {
     static String show(Bytes bytes) {
         return DifferenceText.show(bytes);
     }
+
+    /** Shows the key of a row as a mismatch does. */
+    static String showKey(Bytes key) {
+        return DifferenceText.showKey(key);
+    }
 }

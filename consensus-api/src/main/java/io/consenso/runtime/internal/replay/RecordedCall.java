@@ -69,7 +69,7 @@ public record RecordedCall(
         Map<Object, String> all = new LinkedHashMap<>();
         rows.forEach((table, written) -> written.forEach((key, value) -> all.put(
                 List.of(table, key, value),
-                "the row " + show(key) + " of " + table + " = "
+                "the row " + OutcomeObserver.showKey(key) + " of " + table + " = "
                         + value.map(RecordedCall::show).orElse("none"))));
         timers.forEach((name, timer) -> all.put(
                 List.of(name, timer),
@@ -93,7 +93,8 @@ public record RecordedCall(
                 + firedTimer
                         .map(name -> "timer " + ForeignText.quoted(name) + ": ")
                         .orElse("")
-                + command.map(given -> show(schema.commands(), given.payload())).orElse(method + "()")
+                + command.map(given -> show(schema.commands(), given.payload()))
+                        .orElse(method + (method.equals("versionRaised") ? "(" + version + ")" : "()"))
                 + reply.map(bytes -> " -> " + show(schema.replies(), bytes)).orElse("")
                 + rejection.map(text -> " rejected: " + ForeignText.line(text)).orElse("");
     }

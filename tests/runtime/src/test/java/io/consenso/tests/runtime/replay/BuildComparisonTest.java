@@ -29,13 +29,14 @@ class BuildComparisonTest extends ArchivedGroupTest {
         try (var replay = archived().start(SCHEMA, new Stock("b"))) {
             var result = replay.compareWithSeals();
             assertThat(result.command()).contains("add b 1");
-            assertThat(result.difference().orElseThrow()).contains("of items = 2");
+            assertThat(result.difference().orElseThrow()).contains("the row 'b' of items = 2");
         }
         try (var replay = archived().start(SCHEMA, new Stock("b"));
                 var old = archived().start(SCHEMA, new Stock())) {
             var result = replay.compareWith(old);
             assertThat(result.command()).contains("add b 1");
-            assertThat(result.difference().orElseThrow()).containsSubsequence("of items = 2", "of items = 1");
+            assertThat(result.difference().orElseThrow())
+                    .containsSubsequence("the row 'b' of items = 2", "the row 'b' of items = 1");
         }
         try (var replay = archived().start(SCHEMA, new Stock("b"))) {
             assertThatThrownBy(replay::runToEnd).hasMessageContainingAll("add b 1", "ignoringSeals");
