@@ -47,7 +47,7 @@ public class RequestFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    /** Passes a cancellation on. Unlike {@link #cancel}, it cannot be refused, because the caller is halfway through one. */
+    /** Cancels a future as part of another cancellation. Unlike {@link #cancel}, it does not check the stack first. */
     public static void abandon(CompletableFuture<?> future) {
         if (future instanceof RequestFuture<?> request) {
             request.cancelUnchecked();

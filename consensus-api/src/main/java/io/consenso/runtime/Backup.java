@@ -205,8 +205,9 @@ public record Backup(long index, long length, int checksum) {
      * Restores a moment of an archive into a storage that no node uses, and returns its history and last entry. Continue as
      * after {@link #restore}. The replica applies the archived entries at its first start. Does not close the archive.
      *
-     * @param until an index, a time such as {@code 2027-01-31T14:05:00Z}, or {@code latest}
-     * @param history the id of a history, or empty for the one that the group had at that moment
+     * @param until a log index, a time such as {@code 2027-01-31T14:05:00Z}, or {@code latest}
+     * @param history the id of a history, or {@code ""} for the one that the group had at that moment
+     * @throws IllegalArgumentException if {@code until} cannot be parsed
      * @throws IllegalStateException if the storage has data of this group
      * @throws IOException if the archive lacks the moment or is damaged, or the storage cannot be written. You can try again
      */

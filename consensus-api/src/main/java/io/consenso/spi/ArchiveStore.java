@@ -49,7 +49,7 @@ public interface ArchiveStore extends Closeable {
         /** Returns the scheme, without the colon. */
         String scheme();
 
-        /** Does not use the network. Throws {@link IllegalArgumentException} if the location is invalid. */
+        /** Returns the store without using the network. Throws {@link IllegalArgumentException} for an invalid location. */
         ArchiveStore open(String location);
     }
 }

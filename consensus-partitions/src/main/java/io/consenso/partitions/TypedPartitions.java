@@ -60,12 +60,12 @@ public final class TypedPartitions<C, Q, R, E> {
         return send(Bytes.EMPTY, mode);
     }
 
-    /** Sends each partition a linearizable query, and returns the answers by number. */
+    /** Sends each partition a linearizable query, and returns the answers in the order of the partitions. */
     public CompletableFuture<List<R>> queryAll(Q query) {
         return queryAll(query, ReadMode.LINEARIZABLE);
     }
 
-    /** Sends each partition a query, and returns the answers by number; see {@link PartitionCalls#queryAll}. */
+    /** Sends each partition a query, and returns the answers in order; see {@link PartitionCalls#queryAll}. */
     public CompletableFuture<List<R>> queryAll(Q query, ReadMode mode) {
         Bytes encoded;
         try {

@@ -434,7 +434,7 @@ public final class Trial<S extends ReplicatedState> {
      * <p>The system properties {@code consenso.seed} (first seed), {@code consenso.seeds} (number of seeds) and {@code
      * consenso.schedule} (faults) override the defaults. Two further properties are for a whole build: {@code
      * consenso.seed.default} sets the first seed and keeps the number of seeds, and {@code consenso.seeds.percent}
-     * scales that number, down to two.
+     * scales that number, down to one.
      *
      * @throws TrialFailure if a run fails; before that, unnecessary faults are removed in further runs, and the run is
      *     drawn
