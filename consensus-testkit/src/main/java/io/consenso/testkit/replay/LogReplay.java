@@ -102,12 +102,15 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
         return Instant.ofEpochMilli(replayer.timeMillis());
     }
 
-    /** Applies the log up to and including this entry. Throws {@link IllegalArgumentException} if it is passed or beyond the end. */
+    /**
+     * Applies the log up to and including this entry. Throws {@link IllegalArgumentException} if the replay is already
+     * past it, or the log ends before it.
+     */
     public void runTo(long index) {
         replayer.runTo(Moment.ofIndex(index));
     }
 
-    /** Applies all entries with at most this log time. Throws {@link IllegalArgumentException} if the time is passed. */
+    /** Applies all entries with at most this log time. Throws {@link IllegalArgumentException} if the replay is past it. */
     public void runTo(Instant time) {
         replayer.runTo(Moment.ofTime(time.toEpochMilli()));
     }
@@ -227,7 +230,7 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
             this.storage = storage;
         }
 
-        /** Starts with the state after this entry, which the last snapshot before it leads to. Default: the oldest state. */
+        /** Starts with the state after this entry. Default: the oldest state. */
         public Builder from(long index) {
             from = Moment.ofIndex(index);
             return this;
@@ -254,6 +257,8 @@ public final class LogReplay<C, Q, R, E> implements Closeable {
         /**
          * Selects a history of an archive, by the id that {@code consenso verify-backup} shows. By default, it is the one that
          * the group had at the time of {@code from} or {@code until}, or else the newest.
+         *
+         * @throws IllegalStateException if the source is not an archive
          */
         public Builder history(String id) {
             if (storage != null) {

@@ -85,6 +85,13 @@ class LogReplayTest extends ArchivedGroupTest {
             assertThat(writes.get(0).step().index())
                     .isEqualTo(writes.get(2).step().index());
             assertThat(writes.get(3).step().toString()).endsWith(": versionRaised(2)");
+            assertThat(writes.get(4)
+                            .step()
+                            .encodedCommand()
+                            .orElseThrow()
+                            .payload()
+                            .toUtf8())
+                    .isEqualTo("add a 4");
             assertThat(writes.get(4).step().rows(ITEMS)).containsValue(Optional.of("7"));
             assertThat(replay.compareWithSeals().difference()).isEmpty();
             assertThatThrownBy(() -> replay.writesTo(Table.of("other", Codec.LONG, Codec.LONG), 1L))
