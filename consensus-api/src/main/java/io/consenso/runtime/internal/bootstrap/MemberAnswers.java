@@ -52,7 +52,8 @@ public final class MemberAnswers implements Transport.Receiver {
             running.add(from);
             if (envelope.kind() == Envelope.Kind.CONFIG_MISMATCH) {
                 refusal = Optional.of(from + " belongs to the group " + GroupSetup.describe(introduction.getGroup())
-                        + ". Start " + self + " with an empty storage and join, and add it there");
+                        + ". Check that address. If that group is the right one, move the data of " + self
+                        + " aside, start it with an empty storage and join, and add it there");
             } else if (introduction.getMembershipIndex() > membershipIndex) {
                 refusal = Optional.of(from + " knows newer members of the group, which may be well without " + self
                         + ". If it is not, stop all replicas and check each of them");

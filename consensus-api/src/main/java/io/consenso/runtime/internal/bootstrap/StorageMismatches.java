@@ -125,7 +125,8 @@ public final class StorageMismatches {
     private String replacementAdvice() {
         return "waits until the leader has replaced the lost storage of " + context.self()
                 + ". If this lasts, see the log of the leader, or the health of the other voters. If " + context.self()
-                + " is no member any more, add it again. If no leader is elected, run consenso recover";
+                + " is no member any more, add it again. If no leader is elected because a majority is lost for good,"
+                + " run consenso recover, which can lose commands";
     }
 
     /** Call it when the members or the record have changed. */

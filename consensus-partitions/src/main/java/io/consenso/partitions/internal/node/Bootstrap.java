@@ -191,8 +191,8 @@ final class Bootstrap {
                             : withGroup + " have the data of the group '"
                                     + settings.names().set()
                                     + "', but partitions of that name would begin empty. Run that group again, give the partitions"
-                                    + " another name, and copy the state with commands. If you no longer need the group, delete it"
-                                    + " with consenso remove-group");
+                                    + " another name, and copy the state with commands. If you no longer need the group, move it"
+                                    + " aside with consenso remove-group");
         } else if (all.values().stream().allMatch(hello -> hello.getPromisedCount() == 0)) {
             if (list.members().firstKey().equals(self)) {
                 agent.promise(planner.directory(List.of(), settings.copies()).stream()

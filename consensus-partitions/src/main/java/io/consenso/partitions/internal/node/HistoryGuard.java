@@ -252,13 +252,16 @@ final class HistoryGuard {
                             + ", and may serve other data. If this lasts, move the data of the wrong nodes aside");
         }
         boolean isAll = stopped.contains(Names.DIRECTORY);
+        boolean isReplaced = historyOf(first.get()).orElse(0L) == 0;
         String data = isAll ? "the data of " : "that copy on ";
         return Optional.of(self + " serves nothing" + (isAll ? "" : " of " + settings.group(first.get())) + ", because "
-                + (historyOf(first.get()).orElse(0L) == 0
-                        ? "a restore has replaced its data on " + conflicts.keySet() + ". If that restore was a test"
-                        : conflicts.keySet() + " have another restore. Either may be the later one. If theirs is wrong")
+                + (isReplaced
+                        ? "a restore has replaced its data on " + conflicts.keySet()
+                        : conflicts.keySet() + " have another restore. Either may be the later one")
+                + ". Copy any data before you delete it, because each side may have commands that the other lacks"
+                + (isReplaced ? ". If that restore was a test" : ". If theirs is wrong")
                 + ", delete " + data
                 + "those nodes and start them, or take them from the wanted members. Otherwise delete " + data
-                + self + ". Copy it first, because the other side lacks the commands that only this data has");
+                + self);
     }
 }

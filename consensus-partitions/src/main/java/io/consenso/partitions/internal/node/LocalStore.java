@@ -73,7 +73,7 @@ final class LocalStore {
         if (hadGroup) {
             LOG.warn(
                     "{} also has the data of the group '{}', which the partitions of that name do not contain."
-                            + " If you no longer need it, delete it with consenso remove-group",
+                            + " If you no longer need it, move it aside with consenso remove-group",
                     self,
                     settings.names().set());
         }

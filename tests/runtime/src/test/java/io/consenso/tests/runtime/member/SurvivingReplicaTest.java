@@ -330,7 +330,8 @@ class SurvivingReplicaTest extends ReplicaTest {
         stopAfterCommands(5, 1);
         continueAlone(N3);
         assertThat(runTool(N1, SurvivingReplica::check).refusal())
-                .hasValueSatisfying(reason -> assertThat(reason).contains("n3 belongs to the group", "alice"));
+                .hasValueSatisfying(reason ->
+                        assertThat(reason).contains("n3 belongs to the group", "alice", "Check that address", "aside"));
     }
 
     @Test

@@ -105,6 +105,7 @@ class ReplacedCopyTest extends PartitionedTest {
 
         cluster.want(1, 2, 3, 4, 5, 6);
         cluster.simulation.network().heal();
+        awaitAdvice(1, "Copy any data before you delete it");
         awaitAdvice(1, "If that restore was a test, delete the data of those nodes and start them");
         cluster.wipe(4, 5, 6);
         cluster.boot(4, 5, 6);
