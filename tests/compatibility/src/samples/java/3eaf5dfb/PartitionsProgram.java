@@ -46,9 +46,18 @@ final class PartitionsProgram {
         expectValues();
     }
 
-    /** Closes d, which takes snapshots then. Leaves the others running. */
+    interface Step {
+        void run(Map<String, Partitions> nodes) throws Exception;
+    }
+
     static void directories(Draft draft) throws Exception {
+        directories(draft, nodes -> {});
+    }
+
+    /** Runs the step and closes d, which takes snapshots then. Leaves the others running. */
+    static void directories(Draft draft, Step last) throws Exception {
         PartitionsProgram program = new PartitionsProgram(draft);
+        last.run(program.partitions);
         for (Placement.Partition partition : program.placement().partitions()) {
             draft.expect("holders/" + partition.group(), partition.holders());
         }

@@ -41,13 +41,22 @@ public final class WriteSamples {
 
     /** Takes a directory to work in and one for the archives. Writes the archives that are missing. */
     public static void main(String[] args) throws Exception {
-        for (String program : programs().keySet()) {
+        run(WriteSamples.class, programs(), args);
+    }
+
+    /** Starts the main class again for each missing archive, with the program, the engine and the directory. */
+    static void run(Class<?> main, Map<String, Program> programs, String[] args) throws Exception {
+        if (args.length == 3) {
+            runOne(programs.get(args[0]), new Draft(Path.of(args[2]), Protocol.named(args[1])));
+            return;
+        }
+        for (String program : programs.keySet()) {
             for (Protocol protocol : Protocol.values()) {
                 String name = program + "-" + protocol.word();
                 Path archive = Path.of(args[1], name + ".tar.xz");
                 if (!Files.exists(archive)) {
                     Path directory = Files.createDirectory(Path.of(args[0], name));
-                    Process writer = java(One.class.getName(), List.of(program, protocol.word(), directory.toString()));
+                    Process writer = java(main.getName(), List.of(program, protocol.word(), directory.toString()));
                     awaitLine(writer, WRITTEN);
                     kill(writer);
                     Archive.pack(new Draft(directory, protocol), archive);
@@ -58,18 +67,16 @@ public final class WriteSamples {
     }
 
     /** Runs one program and waits to be killed. */
-    public static final class One {
-        public static void main(String[] args) {
-            try {
-                programs().get(args[0]).write(new Draft(Path.of(args[2]), Protocol.named(args[1])));
-                System.out.println(WRITTEN);
-                System.in.read();
-            } catch (Throwable failure) {
-                failure.printStackTrace();
-            }
-            ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
-            Runtime.getRuntime().halt(1);
+    private static void runOne(Program program, Draft draft) {
+        try {
+            program.write(draft);
+            System.out.println(WRITTEN);
+            System.in.read();
+        } catch (Throwable failure) {
+            failure.printStackTrace();
         }
+        ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().halt(1);
     }
 
     static Process java(String mainClass, List<String> arguments) throws IOException {

@@ -40,7 +40,11 @@ final class PartitionsCheck {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             Map<String, Partitions> partitions = start(nodes);
             checkKeys(partitions.get("a"), expected);
-            for (Placement.Partition partition : awaitPlacement(partitions).partitions()) {
+            Placement placement = awaitPlacement(partitions);
+            assertThat(placement.areMovesPaused())
+                    .as("whether the moves are paused")
+                    .isEqualTo(expected.find("paused").isPresent());
+            for (Placement.Partition partition : placement.partitions()) {
                 expected.find("holders/" + partition.group())
                         .ifPresent(holders -> assertThat(partition.holders())
                                 .as("the holders of %s", partition.group())

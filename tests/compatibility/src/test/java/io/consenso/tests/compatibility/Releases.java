@@ -11,6 +11,9 @@ import java.util.Objects;
 final class Releases {
     static final Path ROOT = Path.of("src/test/resources/released");
 
+    /** Stands for the build after the last release. It has no commit and no lists, only samples of its new formats. */
+    static final String NEXT = "next";
+
     private static final Map<String, String> COMMITS =
             Map.of("0.1", "fce074c0", "0.2", "f99a2ee3", "0.3", "03e47d98", "0.4", "3eaf5dfb");
 
@@ -22,6 +25,9 @@ final class Releases {
     }
 
     static Path directory(String release) {
+        if (release.equals(NEXT)) {
+            return ROOT.resolve(NEXT);
+        }
         return ROOT.resolve(Objects.requireNonNull(COMMITS.get(release), release + " is no release"));
     }
 }

@@ -23,7 +23,7 @@ import org.tukaani.xz.XZInputStream;
  * An archive that a released build has written with {@code tests/compatibility/write-samples}. It has a directory for
  * each node, and the file {@code expected.txt}.
  *
- * @param release the number of the release
+ * @param release the number of the release, or {@link Releases#NEXT}
  * @param name the program that wrote it, and the engine
  * @param checksum the SHA-256 of the archive when it was written
  */
@@ -36,7 +36,9 @@ record Sample(String release, String name, String checksum) {
     /** Returns the samples that the lists of checksums name. */
     static List<Sample> all() throws IOException {
         List<Sample> samples = new ArrayList<>();
-        for (String release : Releases.all()) {
+        List<String> releases = new ArrayList<>(Releases.all());
+        releases.add(Releases.NEXT);
+        for (String release : releases) {
             for (String line : Files.readAllLines(Releases.directory(release).resolve("SHA256SUMS"))) {
                 String[] words = line.split("  ", 2);
                 samples.add(new Sample(release, words[1].replace(SUFFIX, ""), words[0]));

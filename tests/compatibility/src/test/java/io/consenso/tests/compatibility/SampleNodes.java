@@ -43,6 +43,7 @@ final class SampleNodes implements AutoCloseable {
     private final List<Autopilot> autopilots = new ArrayList<>();
     private final Map<String, Partitions> partitions = new HashMap<>();
     private List<String> founders;
+    private int version = VERSION;
 
     /** The founders without which the group was formed, while they stay away. */
     private List<String> absent = List.of();
@@ -56,6 +57,10 @@ final class SampleNodes implements AutoCloseable {
     /** Makes this node the only voter, as after a restore. */
     void keepOnly(String id) {
         founders = List.of(id);
+    }
+
+    void declareNextVersion() {
+        version++;
     }
 
     /** Starts the members for the first time. Checks the storage of each node before the nodes reach each other. */
@@ -146,7 +151,7 @@ final class SampleNodes implements AutoCloseable {
     private ReplicaOptions options() {
         return ReplicaOptions.builder()
                 .requestTimeout(Waiting.LIMIT)
-                .version(VERSION)
+                .version(version)
                 .snapshotOnClose(false)
                 .compressSnapshots(expected.find("compressed").isPresent())
                 .build();

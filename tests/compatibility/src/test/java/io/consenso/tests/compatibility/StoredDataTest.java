@@ -43,7 +43,7 @@ class StoredDataTest {
         List<Sample> samples = Sample.all();
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
-                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L));
+                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, Releases.NEXT, 8L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
@@ -103,6 +103,7 @@ class StoredDataTest {
                     ParcelsCheck.checkSeals(unpack(sample), expected);
                 }
             }
+            case "fees" -> FeesCheck.check(unpacked, expected);
             case "partitions" -> PartitionsCheck.check(unpacked, expected);
             case "kv" -> {
                 StorageCheck.checkAll(unpacked, expected);

@@ -1,0 +1,50 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Codec;
+import io.consenso.WaitingTimer;
+import io.consenso.runtime.Replica;
+import io.consenso.storage.rocksdb.state.Table;
+import java.nio.file.Path;
+
+/** Checks samples of {@link Fees}: empty fields, the manifest, and that parked timers fire at the next version. */
+final class FeesCheck {
+    private FeesCheck() {}
+
+    static void check(Path sample, Expected expected) throws Exception {
+        try (SampleNodes nodes = new SampleNodes(sample, expected)) {
+            nodes.startAndCheck(group -> new Fees());
+            Waiting.get(nodes.replica("a", Fees.GROUP).typed(Fees.SCHEMA).propose(new Fees.SetRate("7")));
+            for (String id : nodes.members()) {
+                Replica replica = nodes.replica(id, Fees.GROUP);
+                assertThat(fees(replica)).as("the fees on %s", id).isEqualTo("early 0, late 0");
+                assertThat(Waiting.get(replica.timers("", "")))
+                        .as("the parked timers on %s", id)
+                        .extracting(WaitingTimer::name)
+                        .containsExactly("early", "late");
+            }
+        }
+        // Without the stored manifest, the wrong codec would only cause a warning.
+        try (SampleNodes nodes = new SampleNodes(sample, expected)) {
+            assertThatThrownBy(() -> nodes.start(group -> new Fees(Table.of("fees", Codec.UTF8, Codec.LONG))))
+                    .hasStackTraceContaining("the codec json");
+        }
+        try (SampleNodes nodes = new SampleNodes(sample, expected)) {
+            nodes.declareNextVersion();
+            nodes.start(group -> new Fees());
+            for (String id : nodes.members()) {
+                Replica replica = nodes.replica(id, Fees.GROUP);
+                Waiting.until(
+                        id + " has fired the parked timers", () -> fees(replica).equals("early 7, late 7"));
+            }
+        }
+    }
+
+    private static String fees(Replica replica) throws Exception {
+        return Waiting.get(replica.typed(Fees.SCHEMA).query(""));
+    }
+}
