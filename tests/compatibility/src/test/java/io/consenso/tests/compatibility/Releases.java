@@ -11,7 +11,7 @@ import java.util.Objects;
 final class Releases {
     static final Path ROOT = Path.of("src/test/resources/released");
 
-    /** Stands for the build after the last release. It has no commit and no lists, only samples of its new formats. */
+    /** The build after the last release. It has no commit and no lists, only samples of its new formats. */
     static final String NEXT = "next";
 
     private static final Map<String, String> COMMITS =
