@@ -11,8 +11,11 @@ import java.util.Objects;
 
 /** Asks the state for parts of a migration, and adapts their size to what the last one has cost. Apply lane only. */
 final class PartPlanner {
-    /** The time to plan and to apply a part. */
-    private static final long TARGET_NANOS = Duration.ofMillis(4).toNanos();
+    /**
+     * The time to plan, check and apply a part. Commands wait about this long. With less, the fixed cost of committing
+     * each part dominates the migration.
+     */
+    private static final long TARGET_NANOS = Duration.ofMillis(12).toNanos();
 
     private static final int TARGET_BYTES = 256 << 10;
 

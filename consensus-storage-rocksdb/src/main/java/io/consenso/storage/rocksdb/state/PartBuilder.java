@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes one part of a migration on the leader: first the dirty keys, then the deleted ranges, then further rows. Changes no row.
  *
- * <p>A part aims at 4 ms and 256 KiB, and has at most 2,048 rows.
+ * <p>A part aims at 12 ms and 256 KiB, and has at most 2,048 rows.
  */
 final class PartBuilder {
     /** Only a part with a single row is longer. */
