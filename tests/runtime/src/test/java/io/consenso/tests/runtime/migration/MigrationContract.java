@@ -114,6 +114,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         node(peer).kill();
         cluster.restart(peer);
         run(1);
+        runUntil(() -> cluster.replica(peer).isPresent() || cluster.halted().containsKey(peer));
     }
 
     /** Returns the leader, when it has applied the first parts. */
