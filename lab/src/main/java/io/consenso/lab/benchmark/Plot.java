@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 
 /** Draws one line for each system over the number of requests in flight. Both axes are logarithmic. */
 final class Plot {
-    private static final int WIDTH = 720;
+    private static final int WIDTH = 750;
     private static final int HEIGHT = 400;
     private static final int LEFT = 70;
-    private static final int RIGHT = 150;
+    private static final int RIGHT = 180;
     private static final int TOP = 40;
     private static final int BOTTOM = 40;
     private static final List<String> COLOURS =
