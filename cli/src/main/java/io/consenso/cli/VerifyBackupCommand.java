@@ -52,11 +52,9 @@ final class VerifyBackupCommand extends PrintingCommand {
     @Override
     public Integer call() throws IOException {
         // The name of a backup may look like a URL.
-        if (Archive.isArchive(location) && !new File(location).isFile()) {
-            return verifyArchive();
-        }
-        Path file = Arguments.path(location);
-        return Files.isDirectory(file) ? verifyArchive() : verifyFile(file);
+        boolean isArchive = (Archive.isArchive(location) && !new File(location).isFile())
+                || Files.isDirectory(Arguments.path(location));
+        return isArchive ? verifyArchive() : verifyFile(Arguments.path(location));
     }
 
     private int verifyArchive() throws IOException {

@@ -557,7 +557,7 @@ public final class Proposals {
                 Long.MAX_VALUE,
                 sent -> sent
                         ? new ConsensusException.OutcomeUnknown(
-                                "this replica stopped before the reply arrived:  " + reason.getMessage())
+                                "this replica stopped before the reply arrived: " + reason.getMessage())
                         : reason);
     }
 
