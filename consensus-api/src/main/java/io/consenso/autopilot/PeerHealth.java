@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -108,9 +109,7 @@ record PeerHealth(GroupView now, long settleNanos) {
     String describe(PeerId peer) {
         Optional<Report> report = now.report(peer);
         if (report.isEmpty()) {
-            return now.wanted().contains(peer)
-                    ? "does not answer (start it, or take it from the wanted members)"
-                    : "does not answer (start it, so that it can be removed)";
+            return "does not answer (" + remedyForSilence(peer) + ")";
         } else if (isForeign(peer)) {
             return "has the data of another group or history (if that is the wrong one, move it aside there)";
         } else if (now.members().contains(peer) && hasLostStorage(peer)) {
@@ -119,5 +118,16 @@ record PeerHealth(GroupView now, long settleNanos) {
                     : "has lost its data";
         }
         return "is not ready (" + report.get().health().problem().orElse("not a voter yet") + ")";
+    }
+
+    /** Only a healthy majority can remove a member. */
+    private String remedyForSilence(PeerId peer) {
+        if (!now.wanted().contains(peer)) {
+            return "start it, so that it can be removed";
+        }
+        Set<PeerId> voters = now.members().voters();
+        return 2 * voters.stream().filter(this::isHealthy).count() > voters.size()
+                ? "start it, or take it from the wanted members"
+                : "start it";
     }
 }

@@ -5,10 +5,10 @@ package io.consenso.internal.advice;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.spi.Transport;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
-/** Explains why no peer answers a client. */
+/** Explains why no peer answers. */
 public final class Silence {
     private Silence() {}
 
@@ -21,19 +21,22 @@ public final class Silence {
     /** Returns the failed connections. The guess follows them, unless they explain the silence of every peer. */
     public static String explain(Transport transport, Set<PeerId> asked, String usualGuess) {
         String guess = transport instanceof Explained known ? known.explainSilence(usualGuess) : usualGuess;
-        List<PeerId> peers = asked.stream()
+        boolean explainsAll = asked.stream()
+                .allMatch(peer -> peer.equals(transport.self())
+                        || transport.connectFailure(peer).isPresent());
+        return failedConnections(transport, asked)
+                .map(failed -> explainsAll ? failed : failed + "; for the other nodes, " + guess)
+                .orElse(guess);
+    }
+
+    /** Returns the addresses and errors of those peers to which the transport cannot connect. */
+    public static Optional<String> failedConnections(Transport transport, Set<PeerId> peers) {
+        return peers.stream()
                 .filter(peer -> !peer.equals(transport.self()))
                 .sorted()
-                .toList();
-        List<String> failures = peers.stream()
                 .flatMap(peer -> transport.connectFailure(peer).stream())
-                .toList();
-        if (failures.isEmpty()) {
-            return guess;
-        }
-        return "cannot connect to "
-                + ForeignText.line(
-                        String.join(", ", failures.stream().distinct().toList()))
-                + (failures.size() < peers.size() ? "; for the other nodes, " + guess : "");
+                .distinct()
+                .reduce((first, next) -> first + ", " + next)
+                .map(failures -> "cannot connect to " + ForeignText.line(failures));
     }
 }

@@ -24,6 +24,7 @@ import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.Progress;
+import io.consenso.internal.advice.Silence;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.commandlog.LogServer;
 import io.consenso.runtime.internal.core.Holds;
@@ -54,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -413,11 +415,22 @@ public final class RunningReplica implements ServedReplica {
                 throw new InterruptedException(name + " is not ready yet: " + problem);
             } else if (passedNanos >= timeoutNanos) {
                 throw new TimeoutException(name + " is not ready after " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                        + " ms: " + problem);
+                        + " ms: " + failedConnections() + problem);
             }
             // Unlike a sleep, this lets the time of a simulated host pass.
             host.await(new CompletableFuture<>(), Math.min(READY_POLL_NANOS, timeoutNanos - passedNanos));
         }
+    }
+
+    /** A replica that knows a leader waits for something else. One that is no member may need any peer of its node. */
+    private String failedConnections() {
+        Set<PeerId> peers = loop.current().isMember()
+                ? status().membership().members().keySet()
+                : context.node().addresses().knownPeers();
+        return Silence.failedConnections(context.transport(), peers)
+                .filter(text -> leader.get().isEmpty())
+                .map(text -> text + "; ")
+                .orElse("");
     }
 
     public Health healthWithoutAdvice() {

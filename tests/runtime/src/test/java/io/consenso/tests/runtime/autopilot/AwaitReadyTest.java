@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.Replica;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +41,41 @@ class AwaitReadyTest extends PilotedTest {
         assertThat(replica.health().isReady()).isTrue();
         replica.awaitReady(Duration.ZERO);
         propose(n(1), "first");
+    }
+
+    @Test
+    void namesARefusedConnectionToAFounderBeforeTheAdvice() {
+        piloted(3, 1, 1, 2, 3);
+        reportRefusedConnections();
+        boot(1, 2);
+        assertThatThrownBy(() -> replica(n(1)).awaitReady(Duration.ofSeconds(15)))
+                .hasMessageContaining("ms: cannot connect to n3:7000 (Connection refused); not a member of the group");
+    }
+
+    @Test
+    void withoutAMajorityNamesTheRefusingMembersAndAdvisesNoRemoval() {
+        piloted(4, 1, 1, 2, 3);
+        reportRefusedConnections();
+        boot(1, 2, 3);
+        awaitVoters(1, 2, 3);
+        ids(2, 3).forEach(cluster::crash);
+        run(5_000);
+        assertThatThrownBy(() -> replica(n(1)).awaitReady(Duration.ofSeconds(15)))
+                .hasMessageEndingWith(
+                        "ms: cannot connect to n2:7000 (Connection refused), n3:7000 (Connection refused);"
+                                + " no leader is known; waits for a healthy majority: n1 is not ready (no leader is known);"
+                                + " n2 does not answer (start it); n3 does not answer (start it)");
+    }
+
+    private void reportRefusedConnections() {
+        cluster.transport((node, inner) -> new ForwardingTransport(inner) {
+            @Override
+            public Optional<String> connectFailure(PeerId peer) {
+                return cluster.replica(peer).isPresent()
+                        ? Optional.empty()
+                        : Optional.of(peer + ":7000 (Connection refused)");
+            }
+        });
     }
 
     @Test
