@@ -10,6 +10,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -58,8 +59,48 @@ class GroupAdminTest extends RemoteTest {
         assertThat(texts(other)).containsExactly("a");
     }
 
+    @Test
+    void anAbandonedReplacementDoesNotUndoALaterRemoval() {
+        abandonReplacement();
+        Membership fewer = await(GroupAdmin::members).without(other);
+        await(admin -> admin.changeMembership(fewer));
+        assertFormerLeaderChangesNothing();
+    }
+
+    @Test
+    void anAbandonedReplacementDoesNotRemoveAMemberThatHasStopped() {
+        abandonReplacement();
+        cluster.crash(other);
+        assertFormerLeaderChangesNothing();
+    }
+
+    /** Isolates the leader when it begins the removal, and waits until the call has failed. */
+    private void abandonReplacement() {
+        begin(Place.FOLLOWER, 5);
+        PeerId leader = cluster.awaitLeader(SOON);
+        cluster.loseDisk(other);
+        run(1_000);
+        delayMessages(10, 0);
+        CompletableFuture<Membership> replaced = call(admin -> admin.replaceStorage(other));
+        runUntil(() -> replica(leader).status().membership().change().isPresent());
+        simulation.network().isolate(leader);
+        runUntil(replaced::isDone);
+        assertThat(failureOf(replaced)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
+    }
+
+    private void assertFormerLeaderChangesNothing() {
+        Membership before = await(GroupAdmin::members);
+        simulation.network().heal();
+        run(5_000);
+        assertThat(await(GroupAdmin::members)).isEqualTo(before);
+    }
+
     private void begin(Place from) {
-        PeerId leader = start(3);
+        begin(from, 3);
+    }
+
+    private void begin(Place from, int voters) {
+        PeerId leader = start(voters);
         propose(leader, "a");
         run(3_000);
         place = from;
