@@ -26,7 +26,9 @@ final class Archive {
         run("cp", "-R", root.toString(), copy.toString());
         try (Stream<Path> nodes = Files.list(copy)) {
             for (Path node : nodes.filter(Files::isDirectory).sorted().toList()) {
-                describe(draft, node);
+                if (!node.endsWith("archive")) {
+                    describe(draft, node);
+                }
             }
         }
         // The text log of RocksDB has paths of the machine.

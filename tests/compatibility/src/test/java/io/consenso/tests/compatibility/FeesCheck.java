@@ -5,27 +5,28 @@ package io.consenso.tests.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.consenso.Codec;
 import io.consenso.WaitingTimer;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.StoredTimerManifest;
+import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.state.Table;
+import java.io.InputStream;
 import java.nio.file.Path;
 
-/** Checks samples of {@link Fees}: empty fields, the manifest, and that parked timers fire at the next version. */
+/** Checks samples of {@link Fees}: empty fields, the manifests, and that parked timers fire at the next version. */
 final class FeesCheck {
     private FeesCheck() {}
 
     static void check(Path sample, Expected expected) throws Exception {
+        checkTimerManifest(sample, expected);
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
             nodes.startAndCheck(group -> new Fees());
             Waiting.get(nodes.replica("a", Fees.GROUP).typed(Fees.SCHEMA).propose(new Fees.SetRate("7")));
             for (String id : nodes.members()) {
-                Replica replica = nodes.replica(id, Fees.GROUP);
-                assertThat(fees(replica)).as("the fees on %s", id).isEqualTo("early 0, late 0");
-                assertThat(Waiting.get(replica.timers("", "")))
-                        .as("the parked timers on %s", id)
-                        .extracting(WaitingTimer::name)
-                        .containsExactly("early", "late");
+                checkParked(nodes, id);
             }
         }
         // Without the stored manifest, the wrong codec would only cause a warning.
@@ -41,6 +42,28 @@ final class FeesCheck {
                 Waiting.until(
                         id + " has fired the parked timers", () -> fees(replica).equals("early 7, late 7"));
             }
+        }
+    }
+
+    static void checkParked(SampleNodes nodes, String id) throws Exception {
+        Replica replica = nodes.replica(id, Fees.GROUP);
+        assertThat(fees(replica)).as("the fees on %s", id).isEqualTo("early 0, late 0");
+        assertThat(Waiting.get(replica.timers("", "")))
+                .as("the parked timers on %s", id)
+                .extracting(WaitingTimer::name)
+                .containsExactly("early", "late");
+    }
+
+    private static void checkTimerManifest(Path sample, Expected expected) throws Exception {
+        try (Storage storage = StorageCheck.open(sample, expected, "a");
+                InputStream in = StorageCheck.openSnapshot(storage, Fees.GROUP)) {
+            StoredTimerManifest manifest = SnapshotHeader.parseDelimitedFrom(in).getTimerManifest();
+            assertThat(manifest.getAllDecoded())
+                    .as("whether all timers were decoded")
+                    .isTrue();
+            assertThat(manifest.getExamplesList())
+                    .map(ByteString::toStringUtf8)
+                    .containsExactly("{\"@type\":\"Charge\",\"name\":\"early\"}");
         }
     }
 

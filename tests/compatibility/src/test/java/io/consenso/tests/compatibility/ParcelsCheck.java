@@ -7,11 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.internal.wire.MigrationCodec;
+import io.consenso.runtime.proto.MigrationProgress;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.tests.compatibility.Parcels.Build;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +28,9 @@ final class ParcelsCheck {
     private ParcelsCheck() {}
 
     static void check(Path sample, Expected expected) throws Exception {
+        if (expected.find("logged problem").isPresent()) {
+            checkLoggedProblem(sample, expected);
+        }
         boolean isBackup = !expected.below("backup index/").isEmpty();
         Map<String, List<String>> written = new TreeMap<>();
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
@@ -65,6 +74,27 @@ final class ParcelsCheck {
                 Waiting.until(id + " halts", () -> replica.status().fault().isPresent());
                 assertThat(replica.status().fault().orElseThrow()).hasStackTraceContaining("was acknowledged with");
             }
+        }
+    }
+
+    /** Checks that the snapshot of a and the log of b both say why the migration has stopped. */
+    private static void checkLoggedProblem(Path sample, Expected expected) throws Exception {
+        String problem = expected.text("logged problem");
+        try (Storage storage = StorageCheck.open(sample, expected, "a");
+                InputStream in = StorageCheck.openSnapshot(storage, Parcels.GROUP)) {
+            MigrationProgress progress = SnapshotHeader.parseDelimitedFrom(in).getMigration();
+            assertThat(progress.getProblem()).contains(problem);
+            assertThat(progress.getHasNeverStopped()).isFalse();
+        }
+        try (Storage storage = StorageCheck.open(sample, expected, "b")) {
+            Log log = storage.log(Parcels.GROUP);
+            List<String> problems = new ArrayList<>();
+            for (Entry entry : log.entries(log.firstIndex(), log.lastIndex() + 1, Integer.MAX_VALUE)) {
+                if (entry.kind() == Entry.Kind.COMMANDS) {
+                    MigrationCodec.decodeEntry(entry.payload()).ifPresent(part -> problems.add(part.getProblem()));
+                }
+            }
+            assertThat(problems).as("the problems of the parts").anyMatch(text -> text.contains(problem));
         }
     }
 

@@ -9,7 +9,13 @@ import io.consenso.cli.Consenso;
 import io.consenso.partitions.PartitionCalls;
 import io.consenso.partitions.Partitions;
 import io.consenso.partitions.Placement;
+import io.consenso.partitions.proto.NodeRecord;
+import io.consenso.partitions.proto.TableChange;
+import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Storage;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +38,36 @@ final class PartitionsCheck {
         } else {
             StorageCheck.checkAll(sample, expected);
         }
+        checkStoredPauses(sample, expected);
+        checkSetIds(sample, expected);
         checkAndRestart(sample, expected);
+    }
+
+    private static void checkStoredPauses(Path sample, Expected expected) throws Exception {
+        for (var requests : expected.below("pause requests/").entrySet()) {
+            try (Storage storage = StorageCheck.open(sample, expected, requests.getKey());
+                    InputStream in = StorageCheck.openSnapshot(storage, Parcels.GROUP + ".directory")) {
+                assertThat(SnapshotHeader.parseDelimitedFrom(in).getVersion().getLibrary())
+                        .isGreaterThanOrEqualTo(5);
+                assertThat(TableChange.parseFrom(in).getHeader().getPause().getVersion())
+                        .as("the requests to pause or resume in the snapshot of %s", requests.getKey())
+                        .hasToString(requests.getValue());
+            }
+        }
+    }
+
+    /** Reads the records before the start, because a running node would derive a missing id again. */
+    private static void checkSetIds(Path sample, Expected expected) throws Exception {
+        for (var id : expected.below("set id/").entrySet()) {
+            try (SampleNodes nodes = new SampleNodes(sample, expected)) {
+                Bytes record = new NodeAccess(nodes.open(id.getKey()))
+                        .readRecord(Parcels.GROUP + ".node")
+                        .orElseThrow();
+                assertThat(NodeRecord.parseFrom(record.toArray()).getSetId())
+                        .as("the id of the set on %s", id.getKey())
+                        .hasToString(id.getValue());
+            }
+        }
     }
 
     private static void checkAndRestart(Path sample, Expected expected) throws Exception {

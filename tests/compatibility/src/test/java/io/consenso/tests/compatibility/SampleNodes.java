@@ -117,7 +117,8 @@ final class SampleNodes implements AutoCloseable {
         return Map.copyOf(partitions);
     }
 
-    private Node open(String id) throws IOException {
+    /** Starts a node without replicas. */
+    Node open(String id) throws IOException {
         boolean knowsOnlyItself =
                 expected.words("joined").contains(id) || expected.find("wanted").isPresent();
         Set<PeerId> peers = peers(knowsOnlyItself ? List.of(id) : founders);

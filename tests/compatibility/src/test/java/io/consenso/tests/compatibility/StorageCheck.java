@@ -16,10 +16,12 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
+import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -39,6 +41,11 @@ final class StorageCheck {
                 .journalBytesMax(JOURNAL_BYTES)
                 .build();
         return RocksStorage.open(sample.resolve(node), PeerId.of(node), options);
+    }
+
+    static InputStream openSnapshot(Storage storage, String group) throws IOException {
+        SnapshotStore snapshots = storage.snapshots(group);
+        return snapshots.open(snapshots.latest().orElseThrow());
     }
 
     /** Checks the directory of each node. */

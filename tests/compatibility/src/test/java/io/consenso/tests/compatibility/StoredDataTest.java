@@ -43,7 +43,7 @@ class StoredDataTest {
         List<Sample> samples = Sample.all();
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
-                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, Releases.NEXT, 8L));
+                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, Releases.NEXT, 12L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
@@ -104,6 +104,8 @@ class StoredDataTest {
                 }
             }
             case "fees" -> FeesCheck.check(unpacked, expected);
+            case "archive" -> ArchiveCheck.check(unpacked, expected);
+            case "migration" -> PartCounterCheck.check(unpacked, expected);
             case "partitions" -> PartitionsCheck.check(unpacked, expected);
             case "kv" -> {
                 StorageCheck.checkAll(unpacked, expected);
