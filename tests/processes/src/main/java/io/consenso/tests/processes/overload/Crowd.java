@@ -21,13 +21,19 @@ import org.jspecify.annotations.Nullable;
 /** Thousands of remote clients on one thread. A client whose connection has ended connects again. */
 final class Crowd implements AutoCloseable {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final int STEPS_PER_READ = 32;
 
     private final Selector selector = Selector.open();
+
+    /** Also has the accepted clients that read long answers. */
+    private final Selector readers = Selector.open();
+
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(256 << 10);
     private final List<Slot> slots = new ArrayList<>();
     private final Map<Event, Long> counts = new ConcurrentSkipListMap<>();
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
     private volatile boolean isStopped;
+    private long steps;
 
     /** What is counted. */
     enum Event {
@@ -71,14 +77,36 @@ final class Crowd implements AutoCloseable {
         long ticks = 0;
         try {
             while (!isStopped) {
-                selector.select(key -> ((Slot) key.attachment()).onReady(key), 5);
+                selector.select(5);
+                for (SelectionKey key : selector.selectedKeys()) {
+                    onReady(key);
+                    serveReaders();
+                }
+                selector.selectedKeys().clear();
                 long due = (System.nanoTime() - began) * slots.size() / TICK_NANOS;
                 for (ticks = Math.max(ticks, due - slots.size()); ticks < due; ticks++) {
                     slots.get((int) (ticks % slots.size())).tick();
+                    serveReaders();
                 }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * On a busy machine, a pass over all clients takes a second. With one read in each pass, the members would close the
+     * readers for being too slow.
+     */
+    private void serveReaders() throws IOException {
+        if (++steps % STEPS_PER_READ == 0) {
+            readers.selectNow(Crowd::onReady);
+        }
+    }
+
+    private static void onReady(SelectionKey key) {
+        if (key.isValid()) {
+            ((Slot) key.attachment()).onReady(key);
         }
     }
 
@@ -91,6 +119,7 @@ final class Crowd implements AutoCloseable {
         } finally {
             slots.forEach(Slot::end);
             selector.close();
+            readers.close();
         }
     }
 
@@ -121,6 +150,9 @@ final class Crowd implements AutoCloseable {
             try {
                 if (client != null) {
                     client.onReady(key, buffer);
+                    if (client.readsAnswers()) {
+                        key.channel().register(readers, SelectionKey.OP_READ, this);
+                    }
                 }
             } catch (IOException e) {
                 end();

@@ -171,6 +171,10 @@ final class CrowdClient implements CrowdSocket.Reader {
         request();
     }
 
+    boolean readsAnswers() {
+        return isAccepted && kind == Kind.READS;
+    }
+
     /** Returns whether a member has accepted this client, which never reads. */
     boolean holdsAnswers() {
         return isAccepted && kind == Kind.NEVER_READS;
