@@ -236,7 +236,7 @@ class ConvergenceTest extends BuildsTest {
         List<PeerId> peers = cluster.peersWithData();
         runUntil(() ->
                 peers.stream().allMatch(peer -> cluster.status(peer).version().application() == 2));
-        long balance = cluster.machine(peers.get(0)).balance;
+        long balance = cluster.await(query(peers.get(0)), SOON).toLong();
         assertAllServe(balance);
         assertThat(peers).flatMap(peer -> replica(peer).divergences()).isEmpty();
 
