@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.Role;
 import io.consenso.Words;
 import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.PartitionsBackup;
@@ -13,7 +13,6 @@ import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.cli.internal.Target;
 import io.consenso.client.Admin;
 import io.consenso.client.Client;
-import io.consenso.client.MemberStatus;
 import io.consenso.runtime.Backup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
@@ -294,14 +294,17 @@ abstract class GroupCommand extends RemoteCommand {
         @Override
         int runOnAll(RemotePartitions partitions) {
             return printOutcomes(partitions, admin -> {
-                MemberStatus asked = admin.status().join();
-                if (asked.role() == Role.LEADER
-                        && admin.details(asked.id(), timeout()).join().consumers().stream()
-                                .noneMatch(each -> each.name().equals(consumer))) {
-                    return "no consumer " + consumer;
+                try {
+                    admin.removeConsumer(consumer).join();
+                    return "the consumer " + consumer + " is removed";
+                } catch (CompletionException e) {
+                    // A refusal has no code, so only its words distinguish this from a consumer that still runs.
+                    if (e.getCause() instanceof ConsensusException.ChangeRefused refusal
+                            && String.valueOf(refusal.getMessage()).startsWith("the group has no consumer")) {
+                        return "no consumer " + consumer;
+                    }
+                    throw e;
                 }
-                admin.removeConsumer(consumer).join();
-                return "the consumer " + consumer + " is removed";
             });
         }
     }
