@@ -59,6 +59,7 @@ class ReleasedCommandsTest {
         List<String> all = Releases.all();
         for (String release : all.subList(all.indexOf(firstRelease), all.size())) {
             Path list = Releases.directory(release).resolve(name);
+            assertThat(list).isNotEmptyFile();
             assertThat(breaks(Files.readAllLines(list), offered))
                     .as("%s since %s", PROMISE, release)
                     .isEmpty();

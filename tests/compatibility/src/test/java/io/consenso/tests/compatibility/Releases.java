@@ -15,7 +15,7 @@ final class Releases {
     static final String NEXT = "next";
 
     private static final Map<String, String> COMMITS =
-            Map.of("0.1", "fce074c0", "0.2", "f99a2ee3", "0.3", "03e47d98", "0.4", "3eaf5dfb");
+            Map.of("0.1", "fce074c0", "0.2", "f99a2ee3", "0.3", "03e47d98", "0.4", "3eaf5dfb", "0.5", "e5a04d2d");
 
     private Releases() {}
 
