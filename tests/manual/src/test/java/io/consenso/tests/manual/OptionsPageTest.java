@@ -118,12 +118,12 @@ class OptionsPageTest {
     }
 
     @Test
-    void theGuideHasEveryMethodOfTheBuilderOfReplicas() {
+    void thePageHasEveryMethodOfTheBuilderOfReplicas() {
         List<String> otherWays = Page.read("docs/reference/other-ways.md").rows("other way").stream()
                 .flatMap(row -> Stream.of(row.cell("other way").split(", ")))
                 .toList();
 
-        assertThat(Page.read("docs/build/using-a-replica.md").rows("builder method"))
+        assertThat(OPTIONS.rows("builder method"))
                 .map(row -> row.cell("builder method"))
                 .hasSameElementsAs(OptionTables.settersOf(Replica.Builder.class).stream()
                         .map(Method::getName)

@@ -22,11 +22,11 @@ final class Shops extends ProcessCluster<ShopProcess> {
         this.jar = jar;
     }
 
+    /** Uses fixed members, because each process knows the others by its own links, and the autopilot needs equal lists. */
     void startMembers() throws IOException {
         for (String id : FOUNDERS) {
             start(
                     id,
-                    "--spring.profiles.active=member",
                     "--consenso.id=" + id,
                     "--consenso.members=" + linkedPeers(id),
                     "--consenso.serves-clients=true",
