@@ -34,6 +34,13 @@ class DocumentsTest {
     }
 
     @Test
+    void theRegistryForPrometheusHasTheVersionOfTheBuild() {
+        String version = Page.read("pom.xml").text().split("</?micrometer.version>", -1)[1];
+        assertThat(Page.read("docs/operate/operating.md").text())
+                .containsIgnoringWhitespaces("registry-prometheus</artifactId><version>" + version + "</version>");
+    }
+
+    @Test
     void reportsWrongExamplesWhereverTheyAre() throws IOException {
         Page page = new Page("page.md", """
                 <!-- given int count; -->
