@@ -111,6 +111,21 @@ class ReleasedProgramsTest {
                 """);
     }
 
+    @Test
+    void theProgramsWithTheArchiveReplaysAndConvertedTablesCompileAndRun() throws IOException, InterruptedException {
+        assertPrints("0.5", """
+                tickets: 498
+                commands wait for: []
+                counted: 1
+                salary: 22, totals: [22, 0], event: raised
+                hello is read in version 1
+                hello is taken in version 2
+                claims among the writes: 2
+                timers among the commands: 3
+                the storage has the order: true
+                """);
+    }
+
     private void assertPrints(String release, String expected) throws IOException, InterruptedException {
         compile(release, writeSources(programs(release)));
 
@@ -157,6 +172,8 @@ class ReleasedProgramsTest {
                 .replace("\"one:7000\", \"two:7000\"", "\"127.0.0.1:\" + PORT")
                 .replace("\"one:7000\"", "\"127.0.0.1:\" + PORT")
                 .replace(".partitions(64)", ".partitions(4).copies(1).options(PATIENT)")
+                .replace("a=one:7000, b=two:7000, c=three:7000\"", "a=127.0.0.1:\" + PORT")
+                .replace("/mnt/shared/consenso/archive", "archive")
                 .replace("/etc/counter/members", "members")
                 .replace("peers = ...;", "peers = PEERS;");
     }

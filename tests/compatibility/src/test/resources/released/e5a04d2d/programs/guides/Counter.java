@@ -1,0 +1,3 @@
+package guides;
+
+// block README-1

@@ -1,0 +1,3 @@
+package guides;
+
+// block state-on-disk-5

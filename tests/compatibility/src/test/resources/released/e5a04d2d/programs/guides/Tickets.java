@@ -1,0 +1,3 @@
+package guides;
+
+// block typed-commands-1
