@@ -53,6 +53,20 @@
       <artifactId>consensus-protobuf</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Lets Maven build the etcd server first, without adding it to the class path; see EtcdBuild. -->
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-example-etcd</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Some released scripts start classes of the lab. -->
     <dependency>
       <groupId>io.consenso</groupId>

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,15 +49,23 @@ final class KeyValueProgram {
             APPEND x:appended -right
             """;
 
+    /** One hash tag for each of four partitions. */
+    private static final List<String> TAGS = List.of("{a}", "{b}", "{c}", "{d}");
+
+    private static final List<String> PARTITION_GROUPS =
+            List.of("kv.directory", "kv.0-of-4", "kv.1-of-4", "kv.2-of-4", "kv.3-of-4");
+
     private final Draft draft;
+    private final boolean hasPartitions;
     private final Map<String, Process> nodes = new TreeMap<>();
     private final Set<String> keys = new TreeSet<>();
     private final Socket socket;
     private final BufferedReader replies;
 
-    private KeyValueProgram(Draft draft, List<String> ids) throws IOException {
+    private KeyValueProgram(Draft draft, List<String> ids, boolean hasPartitions) throws IOException {
         this.draft = draft;
-        draft.expectSetup("kv", ids, List.of("kv"));
+        this.hasPartitions = hasPartitions;
+        draft.expectSetup("kv", ids, hasPartitions ? PARTITION_GROUPS : List.of("kv"));
         String peers = ids.stream()
                 .map(id -> id + "=127.0.0.1:" + WriteSamples.freePort())
                 .collect(Collectors.joining(","));
@@ -64,7 +73,7 @@ final class KeyValueProgram {
         for (String id : ids) {
             int resp = WriteSamples.freePort();
             port = port == 0 ? resp : port;
-            List<String> arguments = List.of(
+            List<String> arguments = new ArrayList<>(List.of(
                     "node",
                     "--id=" + id,
                     "--peers=" + peers,
@@ -72,7 +81,10 @@ final class KeyValueProgram {
                     "--data=" + draft.directory().resolve(id),
                     "--engine=" + draft.protocol().word(),
                     "--snapshot-entries=" + (ids.size() == 1 ? 1_000 : 100),
-                    "--trailing-entries=10");
+                    "--trailing-entries=10"));
+            if (hasPartitions) {
+                arguments.add("--partitions=" + TAGS.size());
+            }
             nodes.put(id, WriteSamples.java("io.consenso.examples.kv.Kv", arguments));
             WriteSamples.awaitLine(nodes.get(id), "node " + id + " serves clients");
         }
@@ -82,7 +94,7 @@ final class KeyValueProgram {
 
     /** Writes three nodes with one round in the snapshot and one in the log. The node c lacks the second. */
     static void cluster(Draft draft) throws Exception {
-        KeyValueProgram program = new KeyValueProgram(draft, List.of("a", "b", "c"));
+        KeyValueProgram program = new KeyValueProgram(draft, List.of("a", "b", "c"), false);
         program.round("early");
         while (program.countSnapshots() < 3) {
             program.send("INCR filler:count");
@@ -96,10 +108,27 @@ final class KeyValueProgram {
 
     /** Writes a single node without a snapshot, whose log has a FLUSHALL between two rounds. */
     static void alone(Draft draft) throws Exception {
-        KeyValueProgram program = new KeyValueProgram(draft, List.of("a"));
+        KeyValueProgram program = new KeyValueProgram(draft, List.of("a"), false);
         program.round("early");
         program.send("FLUSHALL");
         program.round("late");
+        program.end();
+    }
+
+    /** Writes three nodes whose copies of a partition take their snapshots at different entries. */
+    static void partitions(Draft draft) throws Exception {
+        KeyValueProgram program = new KeyValueProgram(draft, List.of("a", "b", "c"), true);
+        draft.expect("partitions", TAGS.size());
+        for (String tag : TAGS) {
+            // A key can expire only after the version of its partition has risen.
+            WriteSamples.await(() ->
+                    program.send("SET " + tag + ":first value EX 3000000000").equals("+OK"));
+            program.round(tag + "early");
+            for (int i = 0; i < 70; i++) {
+                program.send("INCR " + tag + "filler:count");
+            }
+            program.round(tag + "late");
+        }
         program.end();
     }
 
@@ -127,14 +156,18 @@ final class KeyValueProgram {
 
     private void end() throws Exception {
         draft.expect("time millis", System.currentTimeMillis());
-        draft.expect("keys", send("DBSIZE").substring(1));
+        int present = 0;
         for (String key : List.copyOf(keys)) {
-            draft.expect("value/" + key, send("GET " + key));
+            String value = send("GET " + key);
+            draft.expect("value/" + key, value);
+            present += value.equals("none") ? 0 : 1;
             String left = Release.KEY_VALUE_COMMANDS.isEmpty() ? "" : send("PTTL " + key);
             if (left.matches(":\\d+")) {
                 draft.expect("expiry/" + key, System.currentTimeMillis() + Long.parseLong(left.substring(1)));
             }
         }
+        // With partitions, DBSIZE counts only the keys of one node.
+        draft.expect("keys", hasPartitions ? present : send("DBSIZE").substring(1));
         for (Process node : nodes.values()) {
             WriteSamples.kill(node);
         }
@@ -143,6 +176,14 @@ final class KeyValueProgram {
     /** Returns a value in quotes, "none", or the line of another reply. */
     private String send(String command) throws IOException {
         Stream.of(command.split(" ")).filter(word -> word.contains(":")).forEach(keys::add);
+        if (hasPartitions) {
+            // The node then serves a key of any partition.
+            exchange("ASKING");
+        }
+        return exchange(command);
+    }
+
+    private String exchange(String command) throws IOException {
         socket.getOutputStream().write((command + "\r\n").getBytes(UTF_8));
         String line = replies.readLine();
         if (line.equals("$-1")) {

@@ -10,6 +10,7 @@ import java.io.Closeable;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Starts the nodes of {@code examples/kv} on a sample, in this process, and reads all keys from each of them. The nodes
- * use new ports, because a group whose members never changed stores no addresses.
+ * use new ports, because a group whose members never changed stores no addresses, and partitions follow the list.
  */
 final class KeyValueCheck {
     /** The writer read its clock when a reply had arrived, which can be this much later than the time of the log. */
@@ -32,6 +33,7 @@ final class KeyValueCheck {
     private final Expected expected;
     private final List<String> ids;
     private final Map<String, String> values;
+    private final Optional<String> partitions;
     private long keys;
 
     KeyValueCheck(Path sample, Expected expected) {
@@ -39,6 +41,7 @@ final class KeyValueCheck {
         this.expected = expected;
         ids = expected.words("founders");
         values = expected.below("value/");
+        partitions = expected.find("partitions");
         keys = expected.number("keys");
     }
 
@@ -55,18 +58,28 @@ final class KeyValueCheck {
         Deque<Closeable> nodes = new ArrayDeque<>();
         try {
             for (String id : ids) {
-                nodes.push(start(
+                List<String> flags = new ArrayList<>(List.of(
                         "--id=" + id,
                         "--peers=" + peers,
                         "--resp=127.0.0.1:" + ports.get(ids.indexOf(id)),
                         "--data=" + sample.resolve(id),
                         "--engine=" + expected.protocol().word()));
+                partitions.ifPresent(count -> flags.add("--partitions=" + count));
+                nodes.push(start(flags.toArray(String[]::new)));
             }
             for (String id : ids) {
-                try (Jedis node = new Jedis("127.0.0.1", ports.get(ids.indexOf(id)), (int) Waiting.LIMIT.toMillis())) {
-                    Waiting.until(id + " answers", () -> answers(node));
+                try (Jedis node = connect(ports.get(ids.indexOf(id)))) {
+                    if (partitions.isPresent()) {
+                        // Each node counts the partitions that it leads, and leaders move after a start.
+                        Waiting.until("the nodes have " + keys + " keys", () -> countKeys(ports) == keys);
+                    } else {
+                        Waiting.until(id + " answers", () -> answers(node));
+                        assertThat(node.dbSize())
+                                .as("the number of keys on %s", id)
+                                .isEqualTo(keys);
+                    }
                     checkKeys(node, id);
-                    node.set(start + ":" + id, "today");
+                    forAnyKey(node).set(start + ":" + id, "today");
                     values.put(start + ":" + id, "'today'");
                     keys++;
                 }
@@ -92,6 +105,31 @@ final class KeyValueCheck {
         return (Closeable) start.invoke(null, settings.invoke(command));
     }
 
+    private static Jedis connect(int port) {
+        return new Jedis("127.0.0.1", port, (int) Waiting.LIMIT.toMillis());
+    }
+
+    /** Lets the node serve the next command even if another one leads the partition. */
+    private Jedis forAnyKey(Jedis node) {
+        if (partitions.isPresent()) {
+            node.asking();
+        }
+        return node;
+    }
+
+    /** Returns the sum over all nodes, or -1 while a partition has no leader. */
+    private long countKeys(List<Integer> ports) {
+        long count = 0;
+        for (int port : ports.subList(0, ids.size())) {
+            try (Jedis node = connect(port)) {
+                count += node.dbSize();
+            } catch (JedisDataException noLeaderYet) {
+                return -1;
+            }
+        }
+        return count;
+    }
+
     private static boolean answers(Jedis node) {
         try {
             return node.dbSize() >= 0;
@@ -101,9 +139,8 @@ final class KeyValueCheck {
     }
 
     private void checkKeys(Jedis node, String id) {
-        assertThat(node.dbSize()).as("the number of keys on %s", id).isEqualTo(keys);
         values.forEach((key, value) -> {
-            assertThat(Optional.ofNullable(node.get(key))
+            assertThat(Optional.ofNullable(forAnyKey(node).get(key))
                             .map(found -> "'" + found + "'")
                             .orElse("none"))
                     .as("the value of %s on %s", key, id)
@@ -118,7 +155,7 @@ final class KeyValueCheck {
         // The time of the log does not go back if the clock of this machine is behind that of the writer.
         long written = expected.number("time millis");
         long before = Math.max(written, System.currentTimeMillis());
-        long left = node.pttl(key);
+        long left = forAnyKey(node).pttl(key);
         long after = Math.max(written, System.currentTimeMillis());
         Optional<Long> expiry = expected.find("expiry/" + key).map(Long::parseLong);
         assertThat(left)

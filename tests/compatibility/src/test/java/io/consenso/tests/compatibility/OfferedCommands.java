@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /**
  * Lists the scripts in {@code examples} and {@code cli} with their commands, flags, defaults and arguments, except
  * hidden ones. The main method prints the list of a released build; run it with the classes of that build and the root
- * of its tree.
+ * of its tree, or with {@code etcd} for the list of that example.
  */
 final class OfferedCommands {
     /** Separates a command from a flag or an argument that it cannot run without. */
@@ -45,7 +45,17 @@ final class OfferedCommands {
     }
 
     public static void main(String[] args) throws Exception {
-        in(Path.of(args[0])).forEach(System.out::println);
+        SortedSet<String> lines =
+                args[0].equals("etcd") ? ofEtcd(ClassLoader.getSystemClassLoader()) : in(Path.of(args[0]));
+        lines.forEach(System.out::println);
+    }
+
+    static SortedSet<String> ofEtcd(ClassLoader classes) throws ReflectiveOperationException {
+        OfferedCommands offered = new OfferedCommands(Path.of(""));
+        offered.add(
+                "examples/etcd",
+                commandLine(classes.loadClass(EtcdNodes.MAIN_CLASS)).getCommandSpec());
+        return offered.lines;
     }
 
     static SortedSet<String> in(Path root) throws IOException, ReflectiveOperationException {
@@ -74,7 +84,7 @@ final class OfferedCommands {
         lines.add(name);
         String text = Files.readString(script);
         if (text.contains("--module=example-etcd")) {
-            // Its classes would bring gRPC into these tests. The tests of its own module pin its flags.
+            // It has a class path and a list of its own; see ofEtcd.
             return;
         }
         for (Matcher forward = FORWARD.matcher(text); forward.find(); ) {

@@ -32,6 +32,13 @@ class ReleasedCommandsTest {
     }
 
     @Test
+    void theEtcdServerKeepsItsCommandsAndFlags() throws Exception {
+        try (var classes = EtcdBuild.newLoader()) {
+            assertKept("etcd.txt", "0.5", OfferedCommands.ofEtcd(classes));
+        }
+    }
+
+    @Test
     void metersKeepTheirNamesTypesAndTags() throws IOException {
         assertKept("meters.txt", "0.2", OfferedMeters.list());
     }

@@ -59,14 +59,18 @@ record Sample(String release, String name, String checksum) {
                 .isEqualTo(checksum);
         try (DataInputStream tar =
                 new DataInputStream(new XZInputStream(new BufferedInputStream(Files.newInputStream(archive()))))) {
+            String longName = "";
             for (byte[] header = tar.readNBytes(BLOCK_BYTES); header[0] != 0; header = tar.readNBytes(BLOCK_BYTES)) {
                 // The fields of a tar header: the name, the length in octal digits, the type, and the target of a link.
-                Path path = directory.resolve(field(header, 0, 100));
+                Path path = directory.resolve(longName.isEmpty() ? field(header, 0, 100) : longName);
+                longName = "";
                 int length = Integer.parseInt(field(header, 124, 12), 8);
                 switch (header[156]) {
                     case '5' -> Files.createDirectories(path);
                     case '0' -> copy(tar, length, path);
                     case '1' -> Files.createLink(path, directory.resolve(field(header, 157, 100)));
+                    // GNU tar puts a name of more than 100 bytes into an entry before that of its file.
+                    case 'L' -> longName = field(tar.readNBytes(length), 0, length);
                     default -> throw new IOException(path + " is no file, hard link or directory");
                 }
                 tar.skipNBytes(Math.floorMod(-length, BLOCK_BYTES));

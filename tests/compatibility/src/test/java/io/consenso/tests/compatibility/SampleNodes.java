@@ -42,6 +42,7 @@ final class SampleNodes implements AutoCloseable {
     private final Map<List<String>, ReplicatedState> states = new HashMap<>();
     private final List<Autopilot> autopilots = new ArrayList<>();
     private final Map<String, Partitions> partitions = new HashMap<>();
+    private final ReplicaOptions.Builder options = ReplicaOptions.builder();
     private List<String> founders;
     private int version = VERSION;
 
@@ -57,6 +58,10 @@ final class SampleNodes implements AutoCloseable {
     /** Makes this node the only voter, as after a restore. */
     void keepOnly(String id) {
         founders = List.of(id);
+    }
+
+    void archiveTo(String location) {
+        options.archive(location);
     }
 
     void declareNextVersion() {
@@ -150,8 +155,7 @@ final class SampleNodes implements AutoCloseable {
     }
 
     private ReplicaOptions options() {
-        return ReplicaOptions.builder()
-                .requestTimeout(Waiting.LIMIT)
+        return options.requestTimeout(Waiting.LIMIT)
                 .version(version)
                 .snapshotOnClose(false)
                 .compressSnapshots(expected.find("compressed").isPresent())

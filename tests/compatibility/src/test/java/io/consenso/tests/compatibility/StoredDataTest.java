@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
 
 /** Opens what the released builds have stored, checks every value, writes some more, restarts and checks again. */
 class StoredDataTest {
@@ -43,7 +44,7 @@ class StoredDataTest {
         List<Sample> samples = Sample.all();
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
-                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, Releases.NEXT, 12L));
+                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, "0.5", 68L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
@@ -77,6 +78,9 @@ class StoredDataTest {
             while (failure.getCause() != null && isWrapper(failure)) {
                 failure = failure.getCause();
             }
+            if (failure instanceof TestAbortedException skipped) {
+                throw skipped;
+            }
             throw new AssertionError(PROMISE + " The sample " + sample + " does not: " + failure, failure);
         }
     }
@@ -105,6 +109,14 @@ class StoredDataTest {
             }
             case "fees" -> FeesCheck.check(unpacked, expected);
             case "archive" -> ArchiveCheck.check(unpacked, expected);
+            case "histories" -> {
+                new LedgerCheck(unpacked, expected).checkDirectories();
+                new HistoriesCheck(unpack(sample), expected).check();
+            }
+            case "etcd" -> {
+                StorageCheck.checkAll(unpacked, expected);
+                EtcdCheck.check(unpack(sample), expected);
+            }
             case "migration" -> PartCounterCheck.check(unpacked, expected);
             case "partitions" -> PartitionsCheck.check(unpacked, expected);
             case "kv" -> {
