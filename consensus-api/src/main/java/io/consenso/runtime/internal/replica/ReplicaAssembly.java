@@ -198,8 +198,9 @@ final class ReplicaAssembly {
     }
 
     private boolean mayTakeLastSnapshot(CloseWait wait) {
-        boolean reliesOnLog =
-                context.implied().postponesSnapshots() && store.latest().isEmpty();
+        boolean reliesOnLog = context.implied().postponesSnapshots()
+                && SnapshotPolicy.isTurnedOff(context.options())
+                && store.latest().isEmpty();
         boolean canWait = !skipsLastSnapshot && wait.hasTimeForSnapshot() && !requests.isBatch();
         boolean isHealthy = loop.end().fault().isEmpty()
                 && features.space.refusal().isEmpty()

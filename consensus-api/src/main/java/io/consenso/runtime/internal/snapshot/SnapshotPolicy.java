@@ -107,6 +107,13 @@ public record SnapshotPolicy(ReplicaOptions options, double shift) {
         return !is.test(Fact.REQUESTED) && !is.test(Fact.OVERDUE) && !is.test(Fact.CLOSING);
     }
 
+    /** Returns whether the options turn snapshots off, and do not merely make them rare. */
+    public static boolean isTurnedOff(ReplicaOptions options) {
+        return options.snapshotEntries() >= 1_000_000_000
+                && options.snapshotBytes() >= Integer.MAX_VALUE
+                && options.snapshotInterval().toDays() >= 30;
+    }
+
     /** Returns whether a closing replica asks its apply lane for a last snapshot. */
     public static boolean asksAtClose(ReplicaOptions options, boolean reliesOnLog, boolean canWait, boolean isHealthy) {
         return options.snapshotOnClose() && !reliesOnLog && canWait && isHealthy;

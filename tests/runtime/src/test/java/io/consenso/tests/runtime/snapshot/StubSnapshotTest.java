@@ -16,6 +16,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a planned stop loses nothing of a state machine that relies on its log, and cannot restore a snapshot. */
 class StubSnapshotTest extends ClusterTest<StateMachine> {
@@ -137,6 +139,21 @@ class StubSnapshotTest extends ClusterTest<StateMachine> {
         snapshot = () -> {
             throw new UnsupportedOperationException("no snapshots");
         };
+        assertThat(countAcrossARestart()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000000, 1024, 1", "1000000, 1000000, 36500", "2000000000, 1024, 36500", "2000000000, 1000000, 7"})
+    void closeTakesASnapshotIfOneLimitCanBeReached(long entries, long mebibytes, int days) {
+        options.snapshotEvery(entries, mebibytes << 20, Duration.ofDays(days));
+        countAcrossARestart();
+        assertThat(restores).isEqualTo(1);
+    }
+
+    @Test
+    void rareSnapshotsThatAreEmptyLeaveTheLog() {
+        options.snapshotEvery(1_000_000, 1 << 30, Duration.ofDays(1));
+        snapshot = () -> OutputStream::flush;
         assertThat(countAcrossARestart()).isEqualTo(2);
     }
 }
