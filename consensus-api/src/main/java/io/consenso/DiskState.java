@@ -19,8 +19,10 @@ import java.util.Optional;
  * parsers throw an {@link IOException} for bad input, too. It counts as the reply.
  *
  * <p>If you do not override {@link #diskError}, this replica also halts if a command throws an {@code IOException}, or an
- * exception that has one among its causes. Throw {@link ConsensusException.Rejected} for bad input, or all replicas would
- * halt.
+ * exception that has one among its causes. The exceptions of common parsers do not count, such as those of Jackson, Gson,
+ * Protocol Buffers and {@link java.io.DataInput}. Nor does another library's subclass that you have wrapped in an {@link
+ * IllegalArgumentException}. For other bad input, throw {@link ConsensusException.Rejected}, or all replicas would halt.
+ * If a parser fails at one of your own files, throw an {@code IOError}.
  *
  * <p>The methods are called one at a time, like the other methods of the state, unless they say otherwise.
  */

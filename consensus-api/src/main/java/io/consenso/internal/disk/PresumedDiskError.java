@@ -5,8 +5,12 @@ package io.consenso.internal.disk;
 import io.consenso.CodecException;
 import io.consenso.ConsensusException;
 import io.consenso.DiskState;
+import java.io.FileNotFoundException;
 import java.io.IOError;
 import java.io.IOException;
+import java.io.SyncFailedException;
+import java.nio.file.FileSystemException;
+import java.util.Set;
 
 /**
  * Takes the place of an exception that an {@link IOException} has caused, if the state has no other way to report the errors
@@ -17,6 +21,23 @@ public final class PresumedDiskError extends IOError {
 
     /** Causes may form a cycle. */
     private static final int CAUSES_MAX = 32;
+
+    /** What parsers throw at bad input. These are names, because the libraries are optional. */
+    private static final Set<String> OF_PARSERS = Set.of(
+            "java.io.CharConversionException",
+            "java.io.EOFException",
+            "java.io.ObjectStreamException",
+            "java.io.UnsupportedEncodingException",
+            "java.io.UTFDataFormatException",
+            "java.net.MalformedURLException",
+            "java.nio.charset.CharacterCodingException",
+            "java.util.InvalidPropertiesFormatException",
+            "java.util.zip.ZipException",
+            "com.fasterxml.jackson.core.JsonProcessingException",
+            "com.google.gson.stream.MalformedJsonException",
+            "com.google.protobuf.InvalidProtocolBufferException",
+            "com.google.protobuf.TextFormat$ParseException",
+            "com.squareup.moshi.JsonEncodingException");
 
     private final Exception thrown;
 
@@ -35,13 +56,37 @@ public final class PresumedDiskError extends IOError {
         }
     }
 
-    /** Returns whether an error of input or output has caused the exception, and not a refusal or a codec. */
+    /**
+     * Returns whether the disk may have caused the exception. An unknown kind of {@link IOException} may come from a
+     * database, so it counts unless the application blames the input. A needless halt loses nothing, whereas a wrong
+     * rejection makes the caller repeat a command that the other replicas have applied.
+     */
     public static boolean isBehind(Throwable thrown) {
         Throwable cause = thrown;
+        boolean blamesInput = false;
         for (int i = 0; i < CAUSES_MAX && cause != null; i++, cause = cause.getCause()) {
             if (cause instanceof ConsensusException.Rejected || cause instanceof CodecException) {
                 return false;
-            } else if (cause instanceof IOException || cause instanceof IOError) {
+            } else if (isOfFiles(cause) || (cause instanceof IOException && !blamesInput && !isOfParser(cause))) {
+                return true;
+            }
+            blamesInput |= cause instanceof IllegalArgumentException;
+        }
+        return false;
+    }
+
+    /** The JDK reports a full or broken disk with a plain {@link IOException}. */
+    private static boolean isOfFiles(Throwable cause) {
+        return cause.getClass() == IOException.class
+                || cause instanceof FileSystemException
+                || cause instanceof FileNotFoundException
+                || cause instanceof SyncFailedException
+                || cause instanceof IOError;
+    }
+
+    private static boolean isOfParser(Throwable cause) {
+        for (Class<?> type = cause.getClass(); type != null; type = type.getSuperclass()) {
+            if (OF_PARSERS.contains(type.getName())) {
                 return true;
             }
         }

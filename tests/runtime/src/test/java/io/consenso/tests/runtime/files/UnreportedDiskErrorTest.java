@@ -14,6 +14,8 @@ import io.consenso.ReadMode;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.Workload;
 import io.consenso.tests.runtime.fixture.ClusterTest;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -71,6 +73,8 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
             try {
                 if (query.toUtf8().equals("bad")) {
                     throw new IOException("malformed");
+                } else if (query.toUtf8().equals("short")) {
+                    return Bytes.ofLong(new DataInputStream(new ByteArrayInputStream(query.toArray())).readLong());
                 }
                 return Bytes.ofLong(Long.parseLong(Files.readString(file)));
             } catch (IOException e) {
@@ -177,6 +181,18 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
 
         assertThat(cluster.halted()).isEmpty();
         assertThat(add(leader)).isEqualTo(2);
+    }
+
+    @Test
+    void theExceptionOfAParserIsARejectionAlsoAfterARestart() {
+        PeerId leader = start(3, 1);
+        assertThatThrownBy(() -> cluster.await(send(leader, "short"), SOON))
+                .isInstanceOf(ConsensusException.Rejected.class);
+        restartAll();
+        run(5_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(add(leader)).isEqualTo(1);
     }
 
     @Test
