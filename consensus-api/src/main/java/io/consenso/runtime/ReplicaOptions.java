@@ -639,7 +639,8 @@ public final class ReplicaOptions {
          *
          * <p>By default, a plain state machine only reports replies that differ, unless it has migrations or an admission
          * codec, or {@link #replyAfterSeal} is set to either value. It halts if a command of its log is rejected after a start
-         * although it was acknowledged with a reply, or the reverse. Set true if its replies are deterministic.
+         * although it was acknowledged with a reply, or the reverse. It is not ready while a majority agrees on other
+         * replies, so that the rollout of a faulty build stops. Set true if its replies are deterministic.
          */
         public Builder haltOnDivergence(boolean halts) {
             haltOnDivergence = Optional.of(halts);

@@ -163,8 +163,33 @@ final class DigestVote {
         }
     }
 
+    /**
+     * Ends the verdict against this replica if no majority can agree any more. Replies that may differ, such as the times
+     * of a clock, can be equal for a while by chance.
+     */
+    void acquitIfSplit(Set<PeerId> voters) {
+        if (reports.values().stream().anyMatch(report -> isSplitAt(report.last(), voters))) {
+            verdicts.remove(self);
+        }
+    }
+
+    private boolean isSplitAt(long index, Set<PeerId> voters) {
+        Collection<List<PeerId>> sides = sidesAt(index, voters);
+        int unknown = voters.size() - sides.stream().mapToInt(List::size).sum();
+        return 2 * (sides.stream().mapToInt(List::size).max().orElse(0) + unknown) <= voters.size();
+    }
+
     /** Returns the longest report of the majority that agrees at this entry. */
     private Optional<Digests> majorityAt(long index, Set<PeerId> voters) {
+        return sidesAt(index, voters).stream()
+                .filter(agreeing -> 2 * votes.applyAsLong(agreeing) > voters.size())
+                .flatMap(List::stream)
+                .map(voter -> reports.getOrDefault(voter, Digests.NONE))
+                .min(Comparator.comparingLong(Digests::first));
+    }
+
+    /** Groups the voters by the digest that they have reported for this entry. */
+    private Collection<List<PeerId>> sidesAt(long index, Set<PeerId> voters) {
         Map<Integer, List<PeerId>> byDigest = new HashMap<>();
         for (PeerId voter : voters) {
             reports.getOrDefault(voter, Digests.NONE)
@@ -172,11 +197,7 @@ final class DigestVote {
                     .ifPresent(digest -> byDigest.computeIfAbsent(digest, key -> new ArrayList<>())
                             .add(voter));
         }
-        return byDigest.values().stream()
-                .filter(agreeing -> 2 * votes.applyAsLong(agreeing) > voters.size())
-                .flatMap(List::stream)
-                .map(voter -> reports.getOrDefault(voter, Digests.NONE))
-                .min(Comparator.comparingLong(Digests::first));
+        return byDigest.values();
     }
 
     private void compare(PeerId peer, Digests digests, Digests other, long index, boolean isMajority, boolean mayName) {

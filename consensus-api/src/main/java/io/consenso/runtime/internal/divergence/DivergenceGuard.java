@@ -32,7 +32,7 @@ public final class DivergenceGuard {
     enum Tolerance {
         NONE,
 
-        /** Differences in the content of replies, which need not follow from the state. */
+        /** Differences in the content of replies, which need not follow from the state, unless a majority agrees on them. */
         REPLIES,
 
         ALL
@@ -64,17 +64,24 @@ public final class DivergenceGuard {
         }
     }
 
-    /** The state and the permissions that result from a mismatch and a decision. */
+    /** The state and the permissions that result from the tolerance in force, a mismatch and a decision. */
     private record Answers(
-            @Nullable Mismatch mismatch, Decision decision, DivergenceState state, Set<Permission> permissions) {
+            Tolerance tolerance,
+            @Nullable Mismatch mismatch,
+            Decision decision,
+            DivergenceState state,
+            Set<Permission> permissions) {
         // All replicas begin with one of these objects, which therefore stay in the cache of the processor.
-        static final Answers STRICT = of(false, null, Decision.NONE);
-        static final Answers TOLERANT = of(true, null, Decision.NONE);
+        static final List<Answers> INITIAL = Stream.of(Tolerance.values())
+                .map(each -> of(each, null, Decision.NONE))
+                .toList();
 
-        static Answers of(boolean isTolerant, @Nullable Mismatch mismatch, Decision decision) {
+        static Answers of(Tolerance tolerance, @Nullable Mismatch mismatch, Decision decision) {
             DivergenceState state = decision.state();
+            boolean isTolerant = tolerance != Tolerance.NONE;
             if (isTolerant) {
-                state = DivergenceState.TOLERANT;
+                boolean isOutvoted = tolerance == Tolerance.REPLIES && state.reaction() == Reaction.HALT;
+                state = isOutvoted ? DivergenceState.OUTVOTED : DivergenceState.TOLERANT;
             } else if (mismatch != null && !mismatch.equals(decision.excused())) {
                 state = DivergenceState.DIFFERS_FROM_SEAL;
             }
@@ -86,18 +93,28 @@ public final class DivergenceGuard {
                 // A new version begins the digest anew. No later seal could then correct the seal that differs.
                 permissions.remove(Permission.RAISE_VERSION);
             }
-            return new Answers(mismatch, decision, state, permissions);
+            return new Answers(tolerance, mismatch, decision, state, permissions);
         }
 
         @Nullable
         Mismatch openMismatch() {
             return state == DivergenceState.DIFFERS_FROM_SEAL ? mismatch : null;
         }
+
+        boolean awaitsVote() {
+            return tolerance == Tolerance.REPLIES
+                    && mismatch != null
+                    && mismatch.isBinding()
+                    && !mismatch.equals(decision.excused());
+        }
     }
 
     DivergenceGuard(Tolerance tolerance) {
         this.tolerance = tolerance;
-        answers = tolerance == Tolerance.NONE ? Answers.STRICT : Answers.TOLERANT;
+        answers = Answers.INITIAL.stream()
+                .filter(each -> each.tolerance() == tolerance)
+                .findAny()
+                .orElseThrow();
     }
 
     /**
@@ -148,11 +165,12 @@ public final class DivergenceGuard {
     /** Returns why the replica is not ready, if that is because it differs. */
     public Optional<String> problem() {
         Answers now = answers;
-        return now.state() == DivergenceState.TOLERANT
+        return now.state() == DivergenceState.TOLERANT && !now.awaitsVote()
                 ? Optional.empty()
                 : now.decision()
                         .problem()
-                        .or(() -> Optional.ofNullable(now.openMismatch()).map(Mismatch::text));
+                        .or(() -> Optional.ofNullable(now.awaitsVote() ? now.mismatch() : now.openMismatch())
+                                .map(Mismatch::text));
     }
 
     /** Returns whether the options accept no difference at all. */
@@ -175,7 +193,15 @@ public final class DivergenceGuard {
 
     /** Returns whether the replica goes on in spite of the differences that are known now. */
     public boolean acceptsDifferences() {
-        return answers.state() == DivergenceState.TOLERANT;
+        return answers.tolerance() != Tolerance.NONE;
+    }
+
+    /**
+     * Returns whether the log now gives other replies, and the peers must show whether these may differ. The replica is not
+     * ready meanwhile, because a rollout would go on to stop those peers.
+     */
+    boolean awaitsVote() {
+        return answers.awaitsVote();
     }
 
     @Nullable
@@ -195,16 +221,16 @@ public final class DivergenceGuard {
 
     /** Records a mismatch in which only one side has rejected a command. It suspends {@link Tolerance#REPLIES}. */
     synchronized void setOtherRejection(Mismatch found) {
-        publish(Answers.of(tolerance == Tolerance.ALL, found, decision()));
+        publish(Answers.of(tolerance == Tolerance.ALL ? tolerance : Tolerance.NONE, found, decision()));
     }
 
     /** Records a mismatch. Null ends the mismatch, and restores a suspended tolerance. */
     synchronized void setMismatch(@Nullable Mismatch found) {
-        publish(Answers.of(found == null ? tolerance != Tolerance.NONE : acceptsDifferences(), found, decision()));
+        publish(Answers.of(found == null ? tolerance : answers.tolerance(), found, decision()));
     }
 
     synchronized void setDecision(Decision decision) {
-        publish(Answers.of(acceptsDifferences(), mismatch(), decision));
+        publish(Answers.of(answers.tolerance(), mismatch(), decision));
     }
 
     private void publish(Answers next) {

@@ -35,6 +35,7 @@ final class DivergenceHandler {
             + " but keep their directories";
     private static final String ACCEPTED = "haltOnDivergence(false) accepts that, so keep the data;"
             + " to give all members one state, complete a rollout with a higher version";
+    private static final String REPLIES_MAY_DIFFER = ". If the replies may differ, set haltOnDivergence(false)";
     private static final String NO_ROW = "; a check names no row, so keep the directory to find the cause";
     private static final String REPLAY_ADVICE = "; start the build that has acknowledged it, with the same data."
             + " If this is that build, its state machine is not deterministic, or its snapshot is wrong";
@@ -53,7 +54,7 @@ final class DivergenceHandler {
     private @Nullable Mismatch mismatch;
     private int roundsSinceMismatch;
 
-    /** The consecutive rounds in which the replica was held, and had applied and checked all that it could. */
+    /** The consecutive rounds in which the replica was held or awaited a vote, and had applied and checked all it could. */
     private int settledRounds;
 
     private boolean isTimerArmed;
@@ -89,6 +90,9 @@ final class DivergenceHandler {
                 Optional.ofNullable(mismatch).filter(found -> found.isBinding() && excused == null);
         Optional<String> problem =
                 binding.map(found -> found.text() + REPLAY_ADVICE).or(() -> problem(vote, verdicts, reports));
+        if (guard.tolerance() == DivergenceGuard.Tolerance.REPLIES && guard.acceptsDifferences()) {
+            problem = problem.map(text -> text + REPLIES_MAY_DIFFER);
+        }
         publish(new Decision(vote.state(), reaction, excused, problem));
         Mismatch open = guard.openMismatch();
         boolean isSettled = settledRounds >= (events.isAlone() ? 1 : ROUNDS_MAX);
@@ -102,7 +106,7 @@ final class DivergenceHandler {
                     .filter(peer -> !reports.reportOf(peer).getReplays())
                     .toList());
         }
-        if (open != null || reaction != Reaction.CONTINUE || (problem.isPresent() && !guard.acceptsDifferences())) {
+        if (open != null || reaction != Reaction.CONTINUE || guard.problem().isPresent()) {
             armTimer();
         } else {
             settledRounds = 0;
@@ -114,7 +118,8 @@ final class DivergenceHandler {
      *
      * <p>Any mismatch is excused once a majority agrees with this replica, because the seal is then wrong. A mismatch
      * that is not binding is also excused when the replica is outvoted, or after a whole round without a majority. The
-     * result of the vote then says what the replica may do. An excused mismatch stays excused.
+     * result of the vote then says what the replica may do. Replies that may differ are excused if the replica has caught
+     * up, and a whole round has not outvoted it. An excused mismatch stays excused.
      */
     private @Nullable Mismatch excuse(VoteResult vote, long confirmedAt) {
         Mismatch found = guard.mismatch();
@@ -125,6 +130,7 @@ final class DivergenceHandler {
         boolean isExcused = found != null
                 && (found.equals(guard.decision().excused())
                         || guard.covers(confirmedAt, found)
+                        || (guard.awaitsVote() && vote.lost().isEmpty() && (events.isAlone() || settledRounds > 1))
                         || (!found.isBinding()
                                 && (roundsSinceMismatch > 1 || vote.outvoted().isPresent())));
         return isExcused ? found : null;
@@ -192,7 +198,7 @@ final class DivergenceHandler {
                 .filter(verdict -> verdict.isOfState() && events.isChecking(verdict.index()))
                 .isPresent();
         boolean isSettled = guard.isStalled() || (events.hasCaughtUp() && !isChecking);
-        settledRounds = isSettled && !guard.mayServe() ? settledRounds + 1 : 0;
+        settledRounds = isSettled && (!guard.mayServe() || guard.awaitsVote()) ? settledRounds + 1 : 0;
         exchange.run();
     }
 }

@@ -115,7 +115,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
 
     /** Votes again. Call it when the mismatch with the seals has changed, and at a start with a stored verdict. */
     public void reconsider() {
-        if (guard.openMismatch() != null) {
+        if (guard.openMismatch() != null || guard.awaitsVote()) {
             backoff.reset();
             search();
         }
@@ -299,6 +299,9 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         }
         results.judge(members, voters, isFinal);
         states.judge(members, voters, isFinal);
+        if (guard.tolerance() == DivergenceGuard.Tolerance.REPLIES && guard.acceptsDifferences()) {
+            results.acquitIfSplit(voters);
+        }
         List<Divergence> before = known;
         known = Stream.concat(results.verdicts().stream(), states.verdicts().stream())
                 .toList();

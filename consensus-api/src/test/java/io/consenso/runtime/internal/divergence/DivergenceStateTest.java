@@ -134,7 +134,8 @@ class DivergenceStateTest {
             for (Tolerance tolerance : Tolerance.values()) {
                 DivergenceGuard guard = guard(tolerance, state, Reaction.CONTINUE);
                 Allowed before = Allowed.by(guard);
-                Allowed tolerated = new Allowed(true, true, true, true, false);
+                boolean isOutvoted = tolerance == Tolerance.REPLIES && state.reaction() == Reaction.HALT;
+                Allowed tolerated = new Allowed(true, !isOutvoted, true, !isOutvoted, false);
                 guard.setMismatch(MISMATCH);
                 assertThat(Allowed.by(guard)).isEqualTo(tolerance == Tolerance.NONE ? NOTHING : tolerated);
                 guard.setOtherRejection(MISMATCH);

@@ -210,4 +210,57 @@ class PlainRepliesTest extends ReplicaTest {
 
         assertThat(cluster.halted().get(only)).hasMessageContaining("'a'");
     }
+
+    private PeerId restartFollowerWithOtherReplies() {
+        PeerId leader = start(3);
+        proposeMany(leader, 10, "a");
+        run(30_000);
+        PeerId changed = others(leader).get(0);
+        cluster.crash(changed);
+        hooks(changed).reply = reply -> Bytes.ofLong(-1);
+        restart(changed);
+        return changed;
+    }
+
+    @Test
+    void aBuildThatAMajorityContradictsIsNeverReady() {
+        PeerId changed = restartFollowerWithOtherReplies();
+        for (int millis = 0; millis < 20_000; millis++) {
+            assertThat(replica(changed).health().isReady()).isFalse();
+            run(1);
+        }
+        assertThat(replica(changed).health().problem().orElseThrow()).contains("haltOnDivergence(false)");
+        assertThat(others(changed)).allMatch(peer -> replica(peer).health().isReady());
+    }
+
+    @Test
+    void aContradictedBuildTakesNoSnapshotSoTheFormerOneCanReturn() {
+        PeerId changed = restartFollowerWithOtherReplies();
+        run(5_000);
+        node(changed).run(replica(changed)::close);
+        run(3_000);
+        cluster.crash(changed);
+        hooks(changed).reply = reply -> reply;
+        restart(changed);
+
+        assertAllServe();
+        assertThat(hooks(changed).restores).isZero();
+    }
+
+    @Test
+    void aContradictedBuildIsReadyIfTheOptionAcceptsThat() {
+        options.haltOnDivergence(false);
+        restartFollowerWithOtherReplies();
+        assertAllServe();
+    }
+
+    @Test
+    void aMajorityThatHasAgreedByChanceCountsOnlyUntilItDiffersToo() {
+        PeerId changed = restartFollowerWithOtherReplies();
+        run(5_000);
+        assertThat(replica(changed).health().isReady()).isFalse();
+
+        cluster.peers().forEach(peer -> hooks(peer).reply = reply -> Bytes.ofLong(++replies));
+        assertAllServe();
+    }
 }
