@@ -42,6 +42,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public Optional<Set<PeerId>> peersInContact() {
+        return transport.peersInContact();
+    }
+
+    @Override
     public void connect(PeerId peer, String address) {
         transport.connect(peer, address);
     }

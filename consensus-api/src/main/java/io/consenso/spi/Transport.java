@@ -51,6 +51,17 @@ public interface Transport extends Closeable {
     }
 
     /**
+     * Returns the processes that have a connection with this one, also those that are not in {@link #peers}, but no
+     * clients. A founder with an empty storage asks them whether its group exists. Never blocks. By default, there are none.
+     *
+     * @return empty for a short, bounded time after the start, until running peers have had time to connect. No group is
+     *     founded meanwhile
+     */
+    default Optional<Set<PeerId>> peersInContact() {
+        return Optional.of(Set.of());
+    }
+
+    /**
      * Sets the address of a peer, new or known. Never blocks. Has no effect if it is the current one, if the peer is
      * this process, or if the transport is closed. A connection to the former address stays open while it works.
      *

@@ -50,6 +50,16 @@ final class SimulatedTransport implements Transport {
         return Stream.concat(given, added.stream()).collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Nodes connect at once, wherever frames can pass in both directions. */
+    @Override
+    public Optional<Set<PeerId>> peersInContact() {
+        return Optional.of(process.simulation.nodes().stream()
+                .filter(other -> other != process.node && other.isInCluster() && other.isUp())
+                .map(SimulatedNode::peer)
+                .filter(peer -> !network.isCut(self(), peer) && !network.isCut(peer, self()))
+                .collect(Collectors.toUnmodifiableSet()));
+    }
+
     /** Adds a peer. Every node is reachable under its id, so any other address is an error of the caller. */
     @Override
     public void connect(PeerId peer, String address) {

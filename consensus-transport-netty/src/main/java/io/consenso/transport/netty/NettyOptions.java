@@ -380,7 +380,8 @@ public final class NettyOptions {
 
         /**
          * Sets the shortest and the longest pause between two attempts to connect. Of two peers, the one with the
-         * smaller id connects. If it does not try for 8 times the longest pause, the other one connects. If nothing
+         * smaller id connects. If it does not try for 500 ms, or 8 times the longest pause, the other one connects.
+         * A founder that has lost its disk waits 1 s for its peers, so keep the longest pause below that. If nothing
          * was sent to a peer for 240 times the longest pause, attempts end until the next frame. Defaults: 50 ms and
          * 250 ms.
          */

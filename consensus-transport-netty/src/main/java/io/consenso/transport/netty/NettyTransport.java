@@ -11,6 +11,7 @@ import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
 import io.consenso.transport.netty.internal.connection.AddressProbe;
 import io.consenso.transport.netty.internal.connection.Connection;
+import io.consenso.transport.netty.internal.connection.Contacts;
 import io.consenso.transport.netty.internal.connection.Dialer;
 import io.consenso.transport.netty.internal.connection.Endpoint;
 import io.consenso.transport.netty.internal.connection.Link;
@@ -84,6 +85,7 @@ public final class NettyTransport implements Transport {
     private final ExecutorService lookups;
     private final Optional<Channel> listener;
     private final VirtualSenders virtualSenders;
+    private final Contacts contacts;
     private final ConcurrentMap<PeerId, Route> routes = new ConcurrentHashMap<>();
 
     private NettyTransport(Endpoint endpoint, EventLoops loops, Resolver resolver, Optional<Channel> listener) {
@@ -92,6 +94,7 @@ public final class NettyTransport implements Transport {
         this.resolver = resolver;
         this.lookups = lookups(endpoint.options());
         this.listener = listener;
+        this.contacts = Contacts.start(endpoint, loops.group().next());
         this.virtualSenders = new VirtualSenders(
                 HOST.lightLane("consenso-send"), endpoint.options().outboundBytesMax());
     }
@@ -227,6 +230,11 @@ public final class NettyTransport implements Transport {
         Set<PeerId> peers = new HashSet<>(routes.keySet());
         peers.add(self());
         return Set.copyOf(peers);
+    }
+
+    @Override
+    public Optional<Set<PeerId>> peersInContact() {
+        return contacts.peers();
     }
 
     @Override

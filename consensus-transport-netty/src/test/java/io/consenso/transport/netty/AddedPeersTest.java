@@ -19,6 +19,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -26,6 +28,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +79,29 @@ class AddedPeersTest {
             assertThat(moved.isConnected(one.self())).isFalse();
             former.close();
             requireConnected(one, moved);
+        }
+    }
+
+    @Tag("process")
+    @Test
+    void theContactsIncludeAnUnknownPeerWhoseHandshakeIsSlow() throws IOException {
+        NettyTransport b = cluster.startAlone(
+                B,
+                options -> options.toBuilder()
+                        .handshakeTimeout(Duration.ofHours(1))
+                        .build());
+        try (FakePeer slow = FakePeer.dial(b.localAddress())) {
+            Await.sure("accepted", () -> b.sockets() == 1);
+            // On a busy machine, the call may have come too late.
+            boolean isInTime = b.peersInContact().isEmpty();
+            // A transport that starts later, and has no callers, serves as the clock.
+            NettyTransport later = cluster.startAlone(A, options -> options);
+            Await.sure("the end of the wait", () -> later.peersInContact().isPresent());
+            assertThat(later.peersInContact()).contains(Set.of());
+            assertThat(b.peersInContact().isEmpty()).isEqualTo(isInTime);
+
+            slow.magic().hello(WireFormat.VERSION, "default", "a", "b").verdict("");
+            Await.sure("in contact", () -> b.peersInContact().equals(Optional.of(Set.of(A))));
         }
     }
 

@@ -2,19 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.bootstrap;
 
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Transport;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Asks the known processes that are not founders whether the group exists, before an empty founder founds it. A group may
  * have grown since its founding, and then survives the loss of all disks of its founders. Loop lane only.
+ *
+ * <p>The settings of a founder need not name the later members. But these keep connecting to it, also while their groups
+ * sleep, so it also asks each process that is {@linkplain Transport#peersInContact in contact} with it.
  *
  * <p>A process that stays silent may never have been started, or may not run this group at all. So the founder waits only
  * for a few rounds of questions, and {@link SecondGroupGuard} covers the case that the silence was misleading. Rounds are
@@ -27,11 +33,20 @@ final class FoundingInquiry {
 
     private static final long LAST_WAIT_NANOS = Duration.ofMillis(500).toNanos();
 
-    private final Set<PeerId> asked;
+    private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
+
+    private final Transport transport;
+    private final StoredState stored;
+
+    /** Empty if no process is asked. */
+    private final Optional<Membership> founders;
+
+    private final Set<PeerId> asked = new TreeSet<>();
     private final Set<PeerId> outside = new TreeSet<>();
     private final Set<PeerId> members = new TreeSet<>();
     private final Backoff backoff = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
     private final boolean mayTimeOut;
+    private boolean awaitsContacts;
     private int rounds;
     private long endsAtNanos = LoopTask.NEVER;
 
@@ -40,11 +55,33 @@ final class FoundingInquiry {
         boolean isEmpty =
                 !stored.isMember() && !stored.isRestored() && stored.engine().isEmpty();
         mayTimeOut = !context.replaceLostStorage();
-        asked = new TreeSet<>();
-        if (isEmpty && setup.founders().isPresent()) {
-            asked.addAll(context.node().addresses().knownPeers());
-            asked.removeAll(setup.founders().orElseThrow().voters());
+        this.stored = stored;
+        transport = context.transport();
+        founders = setup.founders().filter(voters -> isEmpty);
+        if (founders.isPresent()) {
+            add(context.node().addresses().knownPeers());
         }
+    }
+
+    /** Adds the processes that have connected. Returns whether one is new; the rounds then begin again. */
+    boolean addContacts() {
+        if (founders.isEmpty()) {
+            return false;
+        }
+        Optional<Set<PeerId>> contacts = transport.peersInContact();
+        awaitsContacts = contacts.isEmpty();
+        return contacts.isPresent() && add(contacts.get());
+    }
+
+    private boolean add(Set<PeerId> peers) {
+        Set<PeerId> others = new TreeSet<>(peers);
+        others.removeAll(founders.orElseThrow().voters());
+        boolean isNew = asked.addAll(others);
+        if (isNew) {
+            rounds = 0;
+            endsAtNanos = LoopTask.NEVER;
+        }
+        return isNew;
     }
 
     boolean hasAsked(PeerId peer) {
@@ -85,11 +122,14 @@ final class FoundingInquiry {
     }
 
     boolean allowsFounding(long nowNanos) {
-        return members.isEmpty() && (outside.containsAll(asked) || nowNanos >= endsAtNanos);
+        return !awaitsContacts && members.isEmpty() && (outside.containsAll(asked) || nowNanos >= endsAtNanos);
     }
 
     /** Returns when the result may change without a reply. */
     long wakeAt(long nowNanos) {
+        if (awaitsContacts && !stored.isMember()) {
+            return nowNanos + POLL_NANOS;
+        }
         return nowNanos < endsAtNanos ? endsAtNanos : LoopTask.NEVER;
     }
 

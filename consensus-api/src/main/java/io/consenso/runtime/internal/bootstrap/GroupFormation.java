@@ -94,6 +94,9 @@ public final class GroupFormation {
         if (founding().isEmpty() || isHeld.getAsBoolean()) {
             return;
         }
+        if (founding.inquiry().addContacts()) {
+            joinHandshake.restartHellos();
+        }
         FoundingRecord before = stored.record();
         founding.proceed(founding().orElseThrow(), context.host().nanoTime())
                 .filter(this::namesSelf)

@@ -186,7 +186,7 @@ public final class JoinHandshake {
         if (missing.isEmpty()) {
             // A member needs no further hellos until restartHellos() is called.
             isComplete = stored.isMember();
-            return Long.MAX_VALUE;
+            return isComplete ? Long.MAX_VALUE : founding.wakeAt(nowNanos);
         }
         if (nowNanos >= backoff.dueAtNanos()) {
             reportFounding(missing, nowNanos);

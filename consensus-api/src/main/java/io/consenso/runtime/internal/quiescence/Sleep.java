@@ -12,6 +12,7 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogEnd;
 import io.consenso.spi.Frame;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,11 +32,15 @@ import java.util.Set;
  * protocol then continue. A follower that hears nothing from the leader wakes it before its election timeout ends.
  * Learners and witnesses have no election timeout, so they wake all members.
  *
- * <p>The leader of a sleeping group sends a member that does not answer only one frame per {@code sleepAfter}.
+ * <p>The leader of a sleeping group sends a member that does not answer only one frame per {@code sleepAfter}, or
+ * per 30 s if that is shorter.
  *
  * <p>Loop lane only.
  */
 final class Sleep {
+    /** A transport stops connecting to a peer that gets no frames. A founder that returns empty needs that connection. */
+    private static final long REPEAT_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
     private final PeerId self;
     private final FrameSender frames;
     private final ReplicaLoop<?> loop;
@@ -267,7 +272,7 @@ final class Sleep {
     }
 
     private void repeatLater(long nowNanos) {
-        repeatAt = nowNanos + Math.max(afterNanos, electionTimeoutNanos);
+        repeatAt = nowNanos + Math.max(Math.min(afterNanos, REPEAT_NANOS_MAX), electionTimeoutNanos);
     }
 
     /**

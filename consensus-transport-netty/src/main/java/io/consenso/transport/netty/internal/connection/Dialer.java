@@ -37,6 +37,9 @@ public final class Dialer {
     /** The other peer connects if the first one has not tried for this number of the longest pauses. */
     private static final int SILENT_PAUSES = 8;
 
+    /** It must arrive while the {@link Contacts} of a peer that has restarted at once still wait. */
+    private static final long SILENCE_NANOS_MAX = 500_000_000;
+
     /**
      * Attempts pause if nothing was sent to the peer for this number of the longest pauses. It may have been removed.
      */
@@ -100,7 +103,9 @@ public final class Dialer {
         lookupNanosMax = attemptNanosMax;
         silenceNanosMin = endpoint.dialsFirst(link.peer())
                 ? 0
-                : SILENT_PAUSES * options.reconnectMax().toNanos();
+                : Math.min(
+                        SILENCE_NANOS_MAX,
+                        SILENT_PAUSES * options.reconnectMax().toNanos());
     }
 
     Link link() {

@@ -11,8 +11,12 @@ import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that founders with empty disks do not found a group again that has outgrown them. */
 class SecondGroupTest extends HistoryTest {
@@ -64,15 +68,28 @@ class SecondGroupTest extends HistoryTest {
         cluster.awaitConverged(SOON);
     }
 
-    /** Starts n1 with an empty disk and without the addresses of the others, which still reach it. */
+    /**
+     * Starts n1 with an empty disk and without the addresses of the others, which still reach it. Its transport
+     * does not report their connections.
+     */
     private void loseDiskAndPeers() {
+        forgetPeers(Set.of(N1), real -> Optional.of(Set.of()));
+        cluster.loseDisk(N1);
+    }
+
+    /** Lets the founders know only each other from their next start on. */
+    private void forgetPeers(Set<PeerId> founders, UnaryOperator<Optional<Set<PeerId>>> contacts) {
         cluster.transport((node, transport) -> new ForwardingTransport(transport) {
             @Override
             public Set<PeerId> peers() {
-                return node.peer().equals(N1) ? Set.of(N1) : super.peers();
+                return founders.contains(node.peer()) ? founders : super.peers();
+            }
+
+            @Override
+            public Optional<Set<PeerId>> peersInContact() {
+                return contacts.apply(super.peersInContact());
             }
         });
-        cluster.loseDisk(N1);
     }
 
     private void foundSecondGroupWhileCutOff() {
@@ -108,6 +125,37 @@ class SecondGroupTest extends HistoryTest {
         replaceDiskOfFirst();
         assertAllAgree();
         assertThat(texts(N1)).containsExactly("in the backup", "replaced");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, 0", "1, 3, 50", "1, 3, 600", "2, 5, 50"})
+    void foundersThatKnowNoLaterMemberAskThoseThatConnect(int count, int size, int downSeconds) {
+        grow(count, size);
+        List<PeerId> founders = cluster.peers().subList(0, count);
+        run(60_000);
+        founders.forEach(cluster::crash);
+        run(downSeconds * 1_000L);
+
+        long connectedAt = simulation.now() + Duration.ofSeconds(1).toNanos();
+        forgetPeers(Set.copyOf(founders), real -> real.filter(peers -> simulation.now() >= connectedAt));
+        founders.forEach(cluster::loseDisk);
+        run(1);
+
+        founders.forEach(this::assertWaits);
+        assertThat(propose(N3, "next")).isEqualTo(2);
+    }
+
+    @Test
+    void aNewGroupOfOneServesAsSoonAsNoPeerHasConnected() {
+        options.requestTimeout(Duration.ofMillis(1_200));
+        prepare(1, 1);
+        long completeAt = simulation.now() + Duration.ofSeconds(1).toNanos();
+        forgetPeers(Set.of(N1), real -> real.filter(peers -> simulation.now() >= completeAt));
+        cluster.start();
+        run(1);
+
+        assertThat(propose(N1, "first")).isEqualTo(1);
+        assertThat(simulation.now()).isGreaterThan(completeAt);
     }
 
     @Test
