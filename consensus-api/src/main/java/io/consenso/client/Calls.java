@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>If a reply is late, the client asks the replica whether it still has the request. That answer travels behind the
  * reply, so a slow connection carries nothing twice. An older replica only answers with its location. It then gets the
  * request again, and ignores it if it is in progress.
+ *
+ * <p>A slow query that followed the leader would block one member after the other. So when a query gets another target,
+ * the client first asks its replica to withdraw it. The replica does so unless the query has begun. If the replica is
+ * silent, or too old to understand the question, the query moves after a short time.
  */
 final class Calls {
     /** How long a replica may work on a snapshot or a change of the members. */
@@ -36,6 +40,12 @@ final class Calls {
 
     /** A question with this many ids has 4 KiB. A replica reads such a frame even if it is overloaded. */
     private static final int ASKED_MAX = 500;
+
+    /** How long a query with another target waits for its replica to withdraw it. */
+    private static final long WITHDRAWAL_NANOS_MAX = Duration.ofMillis(500).toNanos();
+
+    /** How long a query that has begun stays with a silent replica. Covers two questions, because one may be lost. */
+    private static final long SILENCE_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
     private final Routes routes;
     private final Map<Long, Call> open = new LinkedHashMap<>();
@@ -80,6 +90,12 @@ final class Calls {
         /** Whether the replica has answered that it cannot execute the request now. */
         private boolean isDeclined;
 
+        /** Whether the replica has reported that it runs this query. Repetitions then go to the same replica. */
+        private boolean hasBegun;
+
+        /** Whether the query has another target, and waits for its replica to withdraw it. */
+        private boolean isWithdrawing;
+
         /** Since when only the substitute of a {@link FallbackTarget} answers. */
         private OptionalLong fallbackSinceNanos = OptionalLong.empty();
 
@@ -97,6 +113,37 @@ final class Calls {
 
         boolean mayHaveChanged() {
             return sentTo.isPresent() && ClientFrame.isChange(request);
+        }
+
+        /** A renewal is quick, and a delay could cost its lease. */
+        boolean runsOnOneReplica() {
+            return request.hasQuery() && !request.getQuery().getRenewsLease();
+        }
+
+        /** Returns whether the query must stay with its replica, whatever its target is. */
+        boolean mustStay(long nowNanos) {
+            long waitNanos = Math.min(timeoutNanos / 4, hasBegun ? SILENCE_NANOS_MAX : WITHDRAWAL_NANOS_MAX);
+            return sentTo.isPresent()
+                    && (hasBegun || !isDeclined)
+                    && nowNanos - unconfirmedSinceNanos.orElse(nowNanos) < waitNanos;
+        }
+
+        /** Returns the peer that should have the query now, and begins its withdrawal if that is not the target. */
+        Optional<PeerId> steerQuery(Optional<PeerId> wanted, long nowNanos) {
+            boolean wasWithdrawing = isWithdrawing;
+            isWithdrawing = false;
+            if (wanted.equals(sentTo)) {
+                return sentTo;
+            } else if (!mustStay(nowNanos)) {
+                hasBegun = false;
+                unconfirmedSinceNanos = OptionalLong.empty();
+                return wanted;
+            }
+            isWithdrawing = !hasBegun && wanted.isPresent();
+            if (isWithdrawing && !wasWithdrawing) {
+                backoff.reset();
+            }
+            return sentTo;
         }
 
         void awaitConfirmation(long nowNanos) {
@@ -165,8 +212,9 @@ final class Calls {
     /** Sends the request if it has a new target. Returns whether the target has got it before. */
     private boolean route(Call call, long nowNanos) {
         Optional<PeerId> before = call.sentTo;
-        call.sentTo = call.mayHaveChanged() ? before : select(call, nowNanos);
-        if (call.sentTo.isEmpty()) {
+        Optional<PeerId> wanted = call.mayHaveChanged() ? before : select(call, nowNanos);
+        call.sentTo = call.runsOnOneReplica() ? call.steerQuery(wanted, nowNanos) : wanted;
+        if (wanted.isEmpty()) {
             routes.search(nowNanos);
         } else if (!call.sentTo.equals(before)) {
             call.backoff.restart(nowNanos);
@@ -197,7 +245,12 @@ final class Calls {
         call.sentAtId = routes.nextId();
         call.question = OptionalLong.empty();
         call.isDeclined = false;
-        call.awaitConfirmation(nowNanos);
+        if (call.hasBegun) {
+            // The replica has just answered. Only a new question can show that it has become silent.
+            call.unconfirmedSinceNanos = OptionalLong.empty();
+        } else {
+            call.awaitConfirmation(nowNanos);
+        }
         if (call.request.getQuery().getTimeoutNanos() != 0) {
             call.request.getQueryBuilder().setTimeoutNanos(Math.max(1, call.deadlineNanos - nowNanos));
         }
@@ -209,7 +262,11 @@ final class Calls {
             ClientRequest.Builder question =
                     ClientRequest.newBuilder().setId(routes.nextId()).setLocate(true);
             for (Call call : calls.subList(from, Math.min(calls.size(), from + ASKED_MAX))) {
-                question.addAwaited(call.request.getId());
+                if (call.isWithdrawing) {
+                    question.addWithdrawn(call.request.getId());
+                } else {
+                    question.addAwaited(call.request.getId());
+                }
                 call.question = OptionalLong.of(question.getId());
                 call.awaitConfirmation(nowNanos);
             }
@@ -221,6 +278,7 @@ final class Calls {
     private void onLocation(PeerId from, ClientReply reply, long nowNanos) {
         boolean isOlderBuild = !reply.getLocation().hasAwaited();
         Set<Long> missing = Set.copyOf(reply.getLocation().getAwaited().getMissingList());
+        Set<Long> running = Set.copyOf(reply.getLocation().getAwaited().getRunningList());
         for (Call call : open.values()) {
             if (call.question.isEmpty()
                     || !call.sentTo.equals(Optional.of(from))
@@ -229,10 +287,15 @@ final class Calls {
             }
             boolean isMissing = missing.contains(call.request.getId());
             boolean isConfirmed = isOlderBuild || (!isMissing && reply.getId() == call.question.getAsLong());
-            if (isOlderBuild || isMissing) {
+            if (running.contains(call.request.getId())) {
+                call.hasBegun = true;
+                call.unconfirmedSinceNanos = OptionalLong.empty();
+            } else if (call.isWithdrawing) {
+                call.isDeclined |= isMissing;
+            } else if (isOlderBuild || isMissing) {
                 send(call, nowNanos);
             }
-            if (isConfirmed) {
+            if (isConfirmed && !call.isWithdrawing) {
                 call.unconfirmedSinceNanos = OptionalLong.empty();
             }
         }
@@ -246,7 +309,11 @@ final class Calls {
             }
             return;
         } else if (isRepeatedAfter(reply.getFailure(), call)) {
-            call.isDeclined |= call.sentTo.equals(Optional.of(from));
+            if (call.sentTo.equals(Optional.of(from))) {
+                call.isDeclined = true;
+                // A query that outlasts the timeout of this replica would do so on the next one, too.
+                call.hasBegun &= reply.getFailure().getBusy();
+            }
             call.notForwarded = Optional.of(ForeignText.line(reply.getFailure().getMessage()))
                     .filter(reason -> call.request.hasForwardTo());
             return;

@@ -208,6 +208,10 @@ public final class Client implements GroupCalls, AutoCloseable {
     /**
      * Submits a query to the leader, or to another replica while no leader is known. If the state machine throws, the
      * future fails with {@link ConsensusException.Rejected}.
+     *
+     * <p>If the leader changes, a query that still waits goes to the new one. A query that has begun stays with its member,
+     * unless that member declines it, loses its connection or stops answering. A member of release 0.5 or older does not
+     * report what has begun, so all its queries go to the new leader.
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {

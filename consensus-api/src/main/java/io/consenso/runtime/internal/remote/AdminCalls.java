@@ -130,8 +130,10 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                 ? String.valueOf(cause.getMessage())
                 : ForeignText.line(cause.toString());
         return ClientReply.newBuilder()
-                .setFailure(
-                        ClientFailure.newBuilder().setKind(kind(cause, request)).setMessage(message));
+                .setFailure(ClientFailure.newBuilder()
+                        .setKind(kind(cause, request))
+                        .setBusy(request.hasQuery() && cause instanceof ConsensusException.Overloaded)
+                        .setMessage(message));
     }
 
     private static ClientFailure.Kind kind(Throwable cause, ClientRequest request) {

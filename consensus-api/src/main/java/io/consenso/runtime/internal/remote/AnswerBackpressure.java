@@ -37,7 +37,7 @@ final class AnswerBackpressure {
 
         private final boolean isOverloaded;
 
-        private Refused(boolean isOverloaded) {
+        Refused(boolean isOverloaded) {
             super(null, null, false, false);
             this.isOverloaded = isOverloaded;
         }

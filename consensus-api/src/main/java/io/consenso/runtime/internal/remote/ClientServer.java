@@ -37,7 +37,6 @@ import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Transport;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -182,17 +181,17 @@ public final class ClientServer implements Transport.Receiver {
             return;
         }
         switch (request.getRequestCase()) {
-            case LOCATE ->
-                sessions.send(
-                        from,
-                        location(calls.missing(from, request.getAwaitedList())).setId(request.getId()));
+            case LOCATE -> {
+                calls.withdraw(from, request.getWithdrawnList());
+                sessions.send(from, location(calls.report(from, request)).setId(request.getId()));
+            }
             case OPEN -> open(from, request);
             default ->
                 calls.call(
                         from,
                         request,
                         frameBytes,
-                        backpressure -> execute(from, frame, backpressure)
+                        (backpressure, begin) -> execute(from, frame, backpressure, begin)
                                 .exceptionally(failure -> new CallAnswer(AdminCalls.failure(failure, request))));
         }
     }
@@ -228,14 +227,14 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     private ClientReply.Builder location() {
-        return location(List.of());
+        return location(AwaitedCalls.getDefaultInstance());
     }
 
-    private ClientReply.Builder location(List<Long> missing) {
+    private ClientReply.Builder location(AwaitedCalls awaited) {
         Progress progress = loop.end().progress();
         Location.Builder location = Location.newBuilder()
                 .setSelf(context.self().value())
-                .setAwaited(AwaitedCalls.newBuilder().addAllMissing(missing))
+                .setAwaited(awaited)
                 .setLeads(progress.role() == Role.LEADER)
                 .setEpoch(progress.epoch())
                 .setForwards(true)
@@ -306,12 +305,13 @@ public final class ClientServer implements Transport.Receiver {
                 sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
     }
 
-    private CompletableFuture<CallAnswer> execute(PeerId client, ClientFrame frame, AnswerBackpressure backpressure) {
+    private CompletableFuture<CallAnswer> execute(
+            PeerId client, ClientFrame frame, AnswerBackpressure backpressure, Runnable begin) {
         ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
                 case QUERY ->
-                    query(client, frame, backpressure)
+                    query(client, frame, backpressure, begin)
                             .thenApply(value -> answer(client, backpressure, Frame.of(value)));
                 case FEED -> feed.read(request.getFeed(), value -> answer(client, backpressure, value));
                 case STATUS ->
@@ -325,9 +325,14 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
-    private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame, AnswerBackpressure backpressure) {
+    private CompletableFuture<Bytes> query(
+            PeerId client, ClientFrame frame, AnswerBackpressure backpressure, Runnable begin) {
         ClientQuery query = frame.request().getQuery();
-        Read.Remote remote = new Read.Remote(() -> backpressure.requireForQuery(client), query.getRenewsLease());
+        Runnable check = () -> {
+            backpressure.requireForQuery(client);
+            begin.run();
+        };
+        Read.Remote remote = new Read.Remote(check, query.getRenewsLease());
         if (query.getTimeoutNanos() == 0) {
             return replica.query(frame.query(), mode(query), remote);
         }

@@ -7,6 +7,7 @@ import io.consenso.runtime.internal.core.request.RemoteSessions;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.ClientFrame;
+import io.consenso.runtime.proto.AwaitedCalls;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -17,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * The queries and administrative calls of remote clients that are in progress on one replica. Limits them, and
@@ -64,11 +67,25 @@ final class RemoteCalls {
 
     private record Id(PeerId client, long number) {}
 
+    /** A withdrawn query keeps its memory, because it stays in the queue of the state machine. */
+    private enum Stage {
+        WAITING,
+        RUNNING,
+        WITHDRAWN
+    }
+
     /**
      * @param ended completes when the call needs no memory any more
      * @param reply completes when the transport has the reply
      */
-    private record Call(CompletableFuture<Boolean> ended, CompletableFuture<ClientReply> reply) {}
+    private record Call(
+            CompletableFuture<Boolean> ended, CompletableFuture<ClientReply> reply, AtomicReference<Stage> stage) {
+        void beginQuery() {
+            if (stage.compareAndExchange(Stage.WAITING, Stage.RUNNING) == Stage.WITHDRAWN) {
+                throw new AnswerBackpressure.Refused(false);
+            }
+        }
+    }
 
     RemoteCalls(ReplicaContext context, RemoteSessions sessions, MemoryBudget.Account memory) {
         this.context = context;
@@ -105,25 +122,29 @@ final class RemoteCalls {
     /**
      * Executes a request, unless it repeats one that is in progress or a recent change, or there is no room for it.
      *
-     * @param execute returns a future that does not fail. The answer to a change has no value beside its reply
+     * @param execute returns a future that does not fail. The answer to a change has no value beside its reply. A query
+     *     must run the given action just before it begins; that throws if the client has withdrawn it
      */
     void call(
             PeerId client,
             ClientRequest request,
             int frameBytes,
-            Function<AnswerBackpressure, CompletableFuture<CallAnswer>> execute) {
+            BiFunction<AnswerBackpressure, Runnable, CompletableFuture<CallAnswer>> execute) {
         Id id = new Id(client, request.getId());
-        Call call = new Call(new CompletableFuture<>(), new CompletableFuture<>());
+        Call call =
+                new Call(new CompletableFuture<>(), new CompletableFuture<>(), new AtomicReference<>(Stage.WAITING));
         CallClass own = classOf(request);
         Call earlier = calls.putIfAbsent(id, call);
         if (earlier != null) {
+            earlier.stage().compareAndSet(Stage.WITHDRAWN, Stage.WAITING);
             if (earlier.reply().isDone()) {
                 sessions.send(client, earlier.reply().join().toBuilder());
             }
         } else if (admit(id, call, own, request, frameBytes)) {
             boolean isKept =
                     ClientFrame.isChange(request) && context.transport().mayAdminister(client);
-            var unused = execute.apply(own.backpressure()).thenAccept(answer -> finish(id, call, answer, isKept));
+            var unused = execute.apply(own.backpressure(), call::beginQuery)
+                    .thenAccept(answer -> finish(id, call, answer, isKept));
         }
     }
 
@@ -190,15 +211,30 @@ final class RemoteCalls {
         }
     }
 
-    /** Returns those of the requests that are not in progress. */
-    List<Long> missing(PeerId client, List<Long> awaited) {
-        return awaited.stream()
+    /** Withdraws those of the queries that have not begun. */
+    void withdraw(PeerId client, List<Long> queries) {
+        queries.stream().limit(AWAITED_MAX).forEach(number -> {
+            Call call = calls.get(new Id(client, number));
+            if (call != null) {
+                call.stage().compareAndSet(Stage.WAITING, Stage.WITHDRAWN);
+            }
+        });
+    }
+
+    /** Returns which of the requests in the question are not in progress, and which are running queries. */
+    AwaitedCalls report(PeerId client, ClientRequest question) {
+        AwaitedCalls.Builder report = AwaitedCalls.newBuilder();
+        Stream.concat(question.getAwaitedList().stream(), question.getWithdrawnList().stream())
                 .limit(AWAITED_MAX)
-                .filter(number -> {
+                .forEach(number -> {
                     Call call = calls.get(new Id(client, number));
-                    return call == null || call.reply().isDone();
-                })
-                .toList();
+                    if (call == null || call.reply().isDone() || call.stage().get() == Stage.WITHDRAWN) {
+                        report.addMissing(number);
+                    } else if (call.stage().get() == Stage.RUNNING) {
+                        report.addRunning(number);
+                    }
+                });
+        return report.build();
     }
 
     void disconnected(PeerId client) {

@@ -10,6 +10,8 @@ import io.consenso.Role;
 import io.consenso.runtime.Replica;
 import io.consenso.testkit.simulation.SimulatedNode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,34 @@ class HangingPartitionTest extends PartitionedTest {
         assertThat(answer).isNotDone();
         cluster.run(1_000);
         assertThat(answer).isCompletedExceptionally();
+    }
+
+    @Test
+    void aSlowQueryRunsOnOneCopyWhoeverAsks() {
+        for (int asker = 0; asker <= 3; asker++) {
+            prepare(1);
+            List<Integer> runs = new ArrayList<>();
+            cluster.settings = (number, builder) -> builder.stateMachine(any -> new Tally() {
+                @Override
+                protected Long answer(Bytes query) {
+                    if (query.length() > 0) {
+                        runs.add(number);
+                        cluster.node(number).takes(Duration.ofSeconds(9));
+                    }
+                    return super.answer(query);
+                }
+            });
+            cluster.found(1, 2, 3);
+            PartitionedCluster.Caller caller = asker == 0 ? cluster.client(1) : cluster.member(asker);
+            addToAll(caller, 1);
+            var slow = caller.call(0, group -> group.query(Bytes.ofLong(1), ReadMode.LINEARIZABLE));
+            cluster.run(100);
+
+            assertThat(cluster.await(caller.read(0))).isEqualTo(1);
+            assertThat(slow).isNotDone();
+            assertThat(cluster.await(slow)).isEqualTo(1);
+            assertThat(runs).hasSize(1);
+        }
     }
 
     @Test
