@@ -47,6 +47,12 @@ public final class NodeAccess {
         unused = node.unused();
     }
 
+    /** Enlarges a default memory budget for the calls to partitions. Run the returned action once to undo that. */
+    public Runnable enlargeBudget() {
+        resources.optionMemory().addPartitionSets(1);
+        return () -> resources.optionMemory().addPartitionSets(-1);
+    }
+
     /** Returns {@link Storage#groups}. The names of records are among them. */
     public List<String> storedGroups() {
         return resources.storage().groups();

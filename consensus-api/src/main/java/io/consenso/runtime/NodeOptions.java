@@ -91,7 +91,7 @@ public final class NodeOptions {
         /**
          * Sets how many bytes the queues of all groups and connections may use together; see {@link MemoryBudget}. Past
          * it, work waits or callers get {@code Overloaded}. State machines are not included. At least 64 KiB. Default: a
-         * third of the maximum heap. Only the default grows for replicas that set {@code pendingMax}.
+         * third of the maximum heap. Only the default grows for partitions, and for replicas that set {@code pendingMax}.
          */
         public Builder memoryBytesMax(long bytes) {
             memoryBytesMax = bytes;

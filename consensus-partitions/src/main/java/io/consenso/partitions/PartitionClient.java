@@ -60,7 +60,8 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
 
     /**
      * Returns a client with these limits, which hold for each partition. The requests to all partitions together get a
-     * sixth of the heap, or twice {@code pendingBytesMax} if that is more.
+     * quarter of the heap, or twice {@code pendingBytesMax} if that is more. Until a node has told the number of partitions,
+     * a {@code pendingMax} other than the default holds for all of them together.
      */
     public static PartitionClient open(Transport transport, String name, ClientOptions options) {
         return open(transport, name, options, Host.system());

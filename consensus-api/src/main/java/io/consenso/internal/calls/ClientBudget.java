@@ -14,6 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param pagesAhead has a permit for each subscription that may hold a page before it needs it
  */
 public record ClientBudget(MemoryBudget requests, AtomicLong replyBytes, Semaphore pagesAhead) {
+    /** The default share for the requests to all partitions, on a node and in a remote client: a quarter of the heap. */
+    public static final long SHARE_BYTES = MemoryBudget.defaultBytes() / 4 * 3;
+
     private static final int PAGES_AHEAD = 8;
 
     /** A transport whose client shares a budget. */

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.ForeignText;
+import io.consenso.internal.calls.ClientBudget;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.BudgetCut;
 import io.consenso.spi.MemoryBudget;
@@ -25,6 +26,9 @@ import org.slf4j.Logger;
  * {@code unsyncedBytesMax}, {@code cacheBytes}, {@code snapshotChunkBytes} or {@code outboundBytesMax} that is not the
  * default.
  *
+ * <p>While the node runs partitions, that share of a default budget has at least {@link ClientBudget#SHARE_BYTES}, because
+ * each partition has its own {@code pendingMax}.
+ *
  * <p>Thread-safe.
  */
 public final class OptionMemory {
@@ -40,9 +44,19 @@ public final class OptionMemory {
     /** A chunk of a snapshot gets this much of the inbox. */
     private static final double CHUNK_PART = 1.0 / 8;
 
+    /** What a default budget lacks for the calls to partitions. */
+    private static final long PARTITION_BYTES = ClientBudget.SHARE_BYTES
+            - MemoryBudget.of(MemoryBudget.defaultBytes()).bytesMax(Use.LOCAL_REQUESTS);
+
     private final MemoryBudget budget;
     private final Map<String, Long> addedBytes = new HashMap<>();
     private final Set<String> reported = new HashSet<>();
+    private int partitionSets;
+
+    /** The sum of {@link #addedBytes}. */
+    private long replicaBytes;
+
+    private long enlargedBytes;
 
     OptionMemory(MemoryBudget budget) {
         this.budget = budget;
@@ -72,8 +86,27 @@ public final class OptionMemory {
     public synchronized void stopped(ReplicaContext replica) {
         Long added = addedBytes.remove(replica.group());
         if (added != null) {
-            budget.enlarge(Use.LOCAL_REQUESTS, -added);
+            replicaBytes -= added;
+            resize();
         }
+    }
+
+    /** Makes room for the calls to partitions while there are any. A negative number removes sets. */
+    public synchronized void addPartitionSets(int count) {
+        partitionSets += count;
+        resize();
+    }
+
+    /** Returns false if the share for this process is smaller than what the replicas ask for. */
+    private boolean resize() {
+        long partitionBytes = partitionSets > 0 && isDefault() ? PARTITION_BYTES : 0;
+        long change = Math.max(replicaBytes, partitionBytes) - enlargedBytes;
+        enlargedBytes += change;
+        return budget.enlarge(Use.LOCAL_REQUESTS, change);
+    }
+
+    private boolean isDefault() {
+        return budget.bytesMax() == MemoryBudget.defaultBytes();
     }
 
     private void makeRoomForRequests(ReplicaContext replica) {
@@ -82,10 +115,11 @@ public final class OptionMemory {
         double bytes = Math.min((double) options.pendingBytesMax(), count * options.commandBytesMax());
         double shareBytes = (bytes + count * REQUEST_COST_BYTES) / BudgetCut.QUEUE_PART;
         boolean fitsWithOthers = true;
-        if (budget.bytesMax() == MemoryBudget.defaultBytes()) {
+        if (isDefault()) {
             long added = (long) Math.min(shareBytes, (double) budget.bytesMax());
             addedBytes.put(replica.group(), added);
-            fitsWithOthers = budget.enlarge(Use.LOCAL_REQUESTS, added);
+            replicaBytes += added;
+            fitsWithOthers = resize();
         }
         check(replica, "pendingMax", Use.LOCAL_REQUESTS, shareBytes);
         if (!fitsWithOthers && reported.add("pendingMax")) {

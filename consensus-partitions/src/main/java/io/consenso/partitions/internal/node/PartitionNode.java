@@ -54,6 +54,7 @@ public final class PartitionNode {
     private final ListReader reader;
     private final Agent agent;
     private final Runnable removeCeiling;
+    private final Runnable restoreBudget;
     private final DirectoryLink link;
     private final Lookups lookups;
     private final WaitLog waits;
@@ -101,6 +102,7 @@ public final class PartitionNode {
                 settings.count(),
                 new Own(),
                 node.budget());
+        restoreBudget = access.enlargeBudget();
     }
 
     public static PartitionNode start(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
@@ -214,6 +216,7 @@ public final class PartitionNode {
         isClosed = true;
         drain.close();
         router.close();
+        restoreBudget.run();
         channel.close();
         channel.lane().close();
         reader.close();

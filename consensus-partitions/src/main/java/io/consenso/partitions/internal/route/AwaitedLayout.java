@@ -12,7 +12,9 @@ import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Lanes;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.proto.Located;
+import io.consenso.spi.BudgetCut;
 import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.Iterator;
@@ -29,10 +31,14 @@ import java.util.function.IntFunction;
 
 /** Holds the calls of a remote client, in order, until a node has told the number of partitions. Thread-safe. */
 final class AwaitedLayout {
+    /** The objects of a waiting call, with its future and its task. */
+    private static final int CALL_COST_BYTES = 256;
+
     private final Channel channel;
     private final Locator locator;
     private final Host host;
     private final ClientOptions options;
+    private final MemoryBudget budget;
     private final Executor callbacks;
     private final Queue<Call<?>> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger calls = new AtomicInteger();
@@ -87,12 +93,20 @@ final class AwaitedLayout {
     }
 
     /** @param count 0 if it is unknown */
-    AwaitedLayout(int count, Channel channel, Locator locator, Host host, ClientOptions options, Executor callbacks) {
+    AwaitedLayout(
+            int count,
+            Channel channel,
+            Locator locator,
+            Host host,
+            ClientOptions options,
+            MemoryBudget budget,
+            Executor callbacks) {
         this.count = count;
         this.channel = channel;
         this.locator = locator;
         this.host = host;
         this.options = options;
+        this.budget = budget;
         this.callbacks = callbacks;
     }
 
@@ -115,7 +129,7 @@ final class AwaitedLayout {
         Surroundings.requireStack();
         Call<T> call = new Call<>(size, TimeUnit.NANOSECONDS.convert(timeout), submit);
         long bytesBefore = bytes.getAndAdd(size);
-        if (calls.incrementAndGet() > options.pendingMax() || bytesBefore > options.pendingBytesMax()) {
+        if (!hasRoom(calls.incrementAndGet(), bytesBefore)) {
             call.fail(new ConsensusException.Overloaded("too many requests wait until this client has reached a node"));
             return call.future;
         }
@@ -125,6 +139,19 @@ final class AwaitedLayout {
         }
         channel.lane().defer(() -> Lanes.runLogged(this::proceed));
         return call.future;
+    }
+
+    /** The calls may be for many partitions, so the default limits of one partition do not cut them. */
+    private boolean hasRoom(int callCount, long bytesBefore) {
+        if (callCount <= options.pendingMax() && bytesBefore <= options.pendingBytesMax()) {
+            return true;
+        }
+        ClientOptions defaults = ClientOptions.defaults();
+        MemoryBudget.Use use = MemoryBudget.Use.LOCAL_REQUESTS;
+        long heldBytes = budget.usedBytes(use) + bytesBefore + (long) callCount * CALL_COST_BYTES;
+        return options.pendingMax() == defaults.pendingMax()
+                && options.pendingBytesMax() == defaults.pendingBytesMax()
+                && heldBytes <= budget.bytesMax(use) * BudgetCut.QUEUE_PART;
     }
 
     private static <T> CompletableFuture<T> submit(IntFunction<CompletableFuture<T>> submit, int count) {

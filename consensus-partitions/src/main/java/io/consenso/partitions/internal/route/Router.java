@@ -95,13 +95,13 @@ public final class Router implements Channel.Handler {
         var blocked = new BlockedCallbacks(name, ForeignText.logger(Router.class), replies);
         callbacks = new CallbackExecutor(name, host, CallbackExecutor.Policy.ORDER_UNTIL_DEADLINE, blocked);
         locator = new Locator(channel, host);
-        layout = new AwaitedLayout(count, channel, locator, host, options, this::complete);
+        layout = new AwaitedLayout(count, channel, locator, host, options, memory, this::complete);
         placements = new PlacementQueries(channel, locator, host, options.requestTimeout(), this::complete);
     }
 
-    /** Requests get a quarter of this budget: a sixth of the heap, or twice what the options allow one partition. */
+    /** Requests get a quarter of this budget: a quarter of the heap, or twice what the options allow one partition. */
     private static MemoryBudget budgetWithoutNode(ClientOptions options) {
-        return MemoryBudget.of((long) Math.max(2.0 * MemoryBudget.defaultBytes(), 8.0 * options.pendingBytesMax()));
+        return MemoryBudget.of((long) Math.max(4.0 * ClientBudget.SHARE_BYTES, 8.0 * options.pendingBytesMax()));
     }
 
     /** Completes a future of the application. A callback that blocks does not keep the others beyond their deadlines. */
