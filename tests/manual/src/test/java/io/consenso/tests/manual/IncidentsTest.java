@@ -42,7 +42,7 @@ class IncidentsTest {
         List<String> strings = stringsOfMainSources();
 
         assertThat(fragments(Page.read(INDEX))).contains("no leader is known");
-        assertThat(incidents()).flatMap(page -> unknown(page, strings)).isEmpty();
+        assertThat(Page.all()).flatMap(page -> unknown(page, strings)).isEmpty();
     }
 
     @Test
