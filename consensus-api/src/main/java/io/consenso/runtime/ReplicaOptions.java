@@ -538,7 +538,7 @@ public final class ReplicaOptions {
          * Sets whether {@link Replica#close} takes a snapshot if that is quick, so that the next start applies no command
          * again. Turn it off in a test that must apply the log. Default: true. The first snapshot of a replica is not
          * taken at a close if the state machine writes nothing into it, or if this option is not set and
-         * {@link #snapshotEvery} turns snapshots off: with at least a billion entries, 2 GiB and 30 days.
+         * {@link #snapshotEvery} turns snapshots off: with at least 100 million entries, 2 GiB and 7 days.
          */
         public Builder snapshotOnClose(boolean takes) {
             snapshotOnClose = Optional.of(takes);

@@ -109,9 +109,9 @@ public record SnapshotPolicy(ReplicaOptions options, double shift) {
 
     /** Returns whether the options turn snapshots off, and do not merely make them rare. */
     public static boolean isTurnedOff(ReplicaOptions options) {
-        return options.snapshotEntries() >= 1_000_000_000
+        return options.snapshotEntries() >= 100_000_000
                 && options.snapshotBytes() >= Integer.MAX_VALUE
-                && options.snapshotInterval().toDays() >= 30;
+                && options.snapshotInterval().toDays() >= 7;
     }
 
     /** Returns whether a closing replica asks its apply lane for a last snapshot. */
