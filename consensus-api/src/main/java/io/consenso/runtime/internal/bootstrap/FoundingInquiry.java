@@ -46,6 +46,10 @@ final class FoundingInquiry {
     private final Set<PeerId> members = new TreeSet<>();
     private final Backoff backoff = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
     private final boolean mayTimeOut;
+
+    /** A contact needs no time to connect. So it gets only one round if all would outlast the first request. */
+    private final int contactRounds;
+
     private boolean awaitsContacts;
     private int rounds;
     private long endsAtNanos = LoopTask.NEVER;
@@ -55,11 +59,12 @@ final class FoundingInquiry {
         boolean isEmpty =
                 !stored.isMember() && !stored.isRestored() && stored.engine().isEmpty();
         mayTimeOut = !context.replaceLostStorage();
+        contactRounds = context.options().requestTimeout().toSeconds() < 4 ? 1 : ROUNDS;
         this.stored = stored;
         transport = context.transport();
         founders = setup.founders().filter(voters -> isEmpty);
         if (founders.isPresent()) {
-            add(context.node().addresses().knownPeers());
+            add(context.node().addresses().knownPeers(), ROUNDS);
         }
     }
 
@@ -70,15 +75,16 @@ final class FoundingInquiry {
         }
         Optional<Set<PeerId>> contacts = transport.peersInContact();
         awaitsContacts = contacts.isEmpty();
-        return contacts.isPresent() && add(contacts.get());
+        return contacts.isPresent() && add(contacts.get(), contactRounds);
     }
 
-    private boolean add(Set<PeerId> peers) {
+    private boolean add(Set<PeerId> peers, int roundsNeeded) {
         Set<PeerId> others = new TreeSet<>(peers);
         others.removeAll(founders.orElseThrow().voters());
+        int roundsLeft = asked.isEmpty() ? 0 : ROUNDS - rounds;
         boolean isNew = asked.addAll(others);
         if (isNew) {
-            rounds = 0;
+            rounds = ROUNDS - Math.max(roundsLeft, roundsNeeded);
             endsAtNanos = LoopTask.NEVER;
         }
         return isNew;

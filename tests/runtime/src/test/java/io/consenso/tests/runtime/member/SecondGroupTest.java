@@ -159,6 +159,19 @@ class SecondGroupTest extends HistoryTest {
     }
 
     @Test
+    void aConnectedPeerThatNeverAnswersDoesNotFailAFirstCallOfTwoSeconds() {
+        options.requestTimeout(Duration.ofSeconds(2));
+        prepare(2, 1);
+        long connectedAt = simulation.now() + Duration.ofSeconds(1).toNanos();
+        forgetPeers(Set.of(N1), real -> Optional.of(Set.of(N2)).filter(peers -> simulation.now() >= connectedAt));
+        cluster.voters(peer -> List.of(N1));
+        node(N1).start();
+        run(1);
+
+        assertThat(propose(N1, "first")).isEqualTo(1);
+    }
+
+    @Test
     void twoFoundersOfFiveVotersWait() {
         grow(2, 5);
         List.of(N1, N2).forEach(cluster::loseDisk);
