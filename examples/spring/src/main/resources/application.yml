@@ -1,7 +1,7 @@
 management.endpoint.health.probes.enabled: true
 management.endpoints.web.exposure.include: health, metrics
 ---
-spring.config.activate.on-profile: member
+spring.config.activate.on-profile: cluster
 consenso:
   autopilot.members: a=127.0.0.1:7001, b=127.0.0.1:7002, c=127.0.0.1:7003
   data: data/${consenso.id}
