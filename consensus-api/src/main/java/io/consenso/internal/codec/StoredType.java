@@ -12,9 +12,15 @@ import java.util.Map;
  *     {@code wrapper}, or the simple name of a scalar such as {@code long}
  * @param members the position of the type of each field, subtype or constant, by its stored name. A container has the
  *     member {@code element}, and a map also {@code key}
+ * @param source the class of an {@code object} in this build, which is not stored
  */
-public record StoredType(String kind, Map<String, Integer> members) {
+public record StoredType(String kind, Map<String, Integer> members, Class<?> source) {
     public StoredType {
         members = Map.copyOf(members);
+    }
+
+    /** Describes a type that is no {@code object}. */
+    public StoredType(String kind, Map<String, Integer> members) {
+        this(kind, members, Object.class);
     }
 }

@@ -94,6 +94,26 @@ public final class JsonCodec<T> implements Codec<T>, DescribedCodec {
     }
 
     @Override
+    public boolean hasFields(Bytes stored, Set<Member> fields) {
+        T value = decode(stored);
+        try {
+            String text = write(
+                    value,
+                    writers.apply((owner, name) -> fields.stream().anyMatch(field -> matches(field, owner, name))));
+            // The bytes may also have other empty fields, which a default would replace.
+            return Bytes.ofUtf8(text).equals(stored)
+                    || (text.equals(write(value, withoutEmptyFields))
+                            && encode(value).equals(stored));
+        } catch (Exception | AssertionError e) {
+            throw failure(e);
+        }
+    }
+
+    private boolean matches(Member field, Class<?> owner, String name) {
+        return name.equals(field.name()) && types.get(field.position()).source().isAssignableFrom(owner);
+    }
+
+    @Override
     public Bytes encode(T value) {
         if (!type.isPrimitive() && !type.isInstance(value)) {
             throw new CodecException("the value is no " + type.getName());

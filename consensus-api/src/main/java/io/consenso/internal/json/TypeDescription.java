@@ -81,7 +81,7 @@ public final class TypeDescription<J> {
             for (TypeModel.Field<J> field : model.writtenFields(type)) {
                 members.put(field.name(), positionOf(field.type()));
             }
-            return new StoredType("object", members);
+            return new StoredType("object", members, raw);
         }
         return model.writer(type) == TypeModel.Writer.CONTENT ? container(type) : CUSTOM;
     }

@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ForeignText;
+import io.consenso.internal.codec.DescribedCodec;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
@@ -203,10 +204,18 @@ final class Manifest {
         }
         return tables.stream()
                 .filter(table -> table.name().equals(name))
-                .allMatch(table -> rows(name)
-                        .limit(rowsMax)
-                        .allMatch(row -> failure(table, difference.subject(), difference.condition(), row)
-                                .isEmpty()));
+                .allMatch(table -> rows(name).limit(rowsMax).allMatch(row -> meets(difference, table, row)));
+    }
+
+    private static boolean meets(Difference difference, Table<?, ?> table, Map.Entry<byte[], byte[]> row) {
+        if (failure(table, difference.subject(), difference.condition(), row).isPresent()) {
+            return false;
+        } else if (difference.condition() != Condition.HAS_FIELDS) {
+            return true;
+        }
+        boolean isKey = difference.subject() == Subject.KEYS;
+        var codec = (DescribedCodec) (isKey ? table.keyCodec() : table.valueCodec()).codec();
+        return codec.hasFields(Bytes.wrap(isKey ? row.getKey() : row.getValue()), difference.fields());
     }
 
     private Stream<Map.Entry<byte[], byte[]>> rows(String table) {

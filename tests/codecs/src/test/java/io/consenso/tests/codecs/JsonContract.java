@@ -21,6 +21,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CodecException;
 import io.consenso.TypedRequest;
+import io.consenso.internal.codec.DescribedCodec;
 import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.testkit.input.AnyInput;
 import io.consenso.tests.codecs.Everything.Circle;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -60,6 +62,20 @@ abstract class JsonContract extends CodecContract {
     abstract Codec<Link> customized();
 
     record Link(URI homePage) {}
+
+    record Counts(int plain, Integer boxed, Optional<Integer> optional, OptionalInt optionalInt) {}
+
+    @Test
+    void findsTheFieldsThatStoredBytesLeaveOut() {
+        var codec = (DescribedCodec) codec(Counts.class);
+        for (String name : List.of("plain", "boxed", "optional", "optionalInt")) {
+            var fields = Set.of(new DescribedCodec.Member(0, name));
+            assertThat(codec.hasFields(Bytes.ofUtf8("{}"), fields)).as(name).isFalse();
+            assertThat(codec.hasFields(Bytes.ofUtf8("{\"" + name + "\":0}"), fields))
+                    .as(name)
+                    .isTrue();
+        }
+    }
 
     interface First {
         sealed interface Order {}

@@ -78,7 +78,7 @@ class ManifestComparisonTest {
                 Arguments.of(json(Row.class), json(Wider.class), ""),
                 Arguments.of(json(Wider.class), json(Row.class), "VALUES SAME_BYTES"),
                 Arguments.of(json(Row.class), json(Unordered.class), "VALUES SAME_BYTES"),
-                Arguments.of(json(Row.class), json(Boxed.class), "VALUES EMPTY"),
+                Arguments.of(json(Row.class), json(Boxed.class), "VALUES HAS_FIELDS"),
                 Arguments.of(table("t", Codec.LONG), table("t", Codec.UTF8), "VALUES EMPTY"),
                 Arguments.of(table("t", Codec.LONG), table("t", Codec.BYTES), ""),
                 Arguments.of(table("t", Codec.UTF8), json(Row.class), "VALUES DECODES"),

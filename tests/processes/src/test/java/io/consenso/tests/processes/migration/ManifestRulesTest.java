@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,16 @@ class ManifestRulesTest {
     record Euros(int euros) {}
 
     record Cents(int cents) {}
+
+    record Boxed(Integer euros) {}
+
+    record BoxedLong(Long euros) {}
+
+    record Text(String euros) {}
+
+    record Basket(List<Euros> prices, int euros) {}
+
+    record BoxedBasket(List<Boxed> prices, int euros) {}
 
     record Noted(long euros, String note) {}
 
@@ -290,6 +301,69 @@ class ManifestRulesTest {
         Machine machine = new Machine(List.of(EUROS, B), List.of(), step).startWith(CENTS, new Cents(1));
 
         machine.migrate(2).assertHas(CENTS, new Cents(1));
+    }
+
+    /** Stores a value, and returns how a build with another type reads it. */
+    private <V, W> W reread(Class<V> before, V value, Class<W> now) throws IOException {
+        Table<Long, V> stored = json("prices", before);
+        Table<Long, W> declared = json("prices", now);
+        List<W> found = new ArrayList<>();
+        new Machine(declared)
+                .after(new Machine(stored).startWith(stored, value))
+                .run(tables -> found.add(tables.get(declared, 1L).orElseThrow()));
+        return found.get(0);
+    }
+
+    @Test
+    void aFieldMayBeBoxedOrUnboxedIfEachRowKeepsItsMeaning() throws IOException {
+        assertThat(reread(Euros.class, new Euros(1), Boxed.class)).isEqualTo(new Boxed(1));
+        assertThat(reread(Euros.class, new Euros(1), BoxedLong.class)).isEqualTo(new BoxedLong(1L));
+        assertThat(reread(Boxed.class, new Boxed(1), Euros.class)).isEqualTo(new Euros(1));
+        assertThat(reread(Boxed.class, new Boxed(0), Euros.class)).isEqualTo(new Euros(0));
+        assertThat(reread(Basket.class, new Basket(List.of(new Euros(1)), 0), BoxedBasket.class))
+                .isEqualTo(new BoxedBasket(List.of(new Boxed(1)), 0));
+    }
+
+    @Test
+    void aFieldMayNotBeBoxedOrUnboxedIfARowWouldChangeItsMeaning() {
+        List<ThrowingCallable> changes = List.of(
+                () -> reread(Euros.class, new Euros(0), Boxed.class),
+                () -> reread(Boxed.class, new Boxed(null), Euros.class),
+                () -> reread(Euros.class, new Euros(0), Text.class),
+                () -> reread(Euros.class, new Euros(1), Text.class),
+                () -> reread(BoxedLong.class, new BoxedLong(1L << 40), Euros.class),
+                () -> reread(Basket.class, new Basket(List.of(new Euros(1), new Euros(0)), 1), BoxedBasket.class));
+
+        changes.forEach(change -> assertThatThrownBy(change).hasMessageContaining("zero and null"));
+    }
+
+    @Test
+    void aKeyInJsonMustAlsoKeepItsBytes() throws IOException {
+        Table<Boxed, Long> boxed = Table.of("a", Jackson2Codec.of(Boxed.class), Codec.LONG);
+        Table<Euros, Long> plain = Table.of("a", Jackson2Codec.of(Euros.class), Codec.LONG);
+        Machine first = new Machine(boxed);
+        first.open(newPath());
+        first.run(tables -> LongStream.range(1, 20).forEach(n -> tables.put(boxed, new Boxed((int) -n), n)));
+        new Machine(plain)
+                .after(first)
+                .run(tables -> assertThat(tables.get(plain, new Euros(-1))).contains(1L));
+
+        first.run(tables -> tables.put(boxed, new Boxed(0), 0L));
+
+        assertThatThrownBy(() -> new Machine(plain).after(first)).hasMessageContaining("zero and null");
+    }
+
+    @Test
+    void theFieldsOfAKeyClassOrAnIndexMayAlwaysBeBoxed() throws IOException {
+        Table<Euros, Long> plain = Table.of("a", Euros.class, Codec.LONG);
+        Table<Boxed, Long> boxed = Table.of("a", Boxed.class, Codec.LONG);
+        Machine first = new Machine(List.of(plain), List.of(plain.index("i", int.class, Long::intValue)));
+        first.open(newPath());
+        first.run(tables -> tables.put(plain, new Euros(0), 0L));
+
+        new Machine(List.of(boxed), List.of(boxed.index("i", Integer.class, Long::intValue)))
+                .after(first)
+                .run(tables -> assertThat(tables.get(boxed, new Boxed(0))).contains(0L));
     }
 
     @Test

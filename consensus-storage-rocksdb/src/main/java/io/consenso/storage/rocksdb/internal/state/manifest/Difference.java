@@ -2,13 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.manifest;
 
+import io.consenso.internal.codec.DescribedCodec.Member;
+import java.util.Set;
+
 /**
  * A difference between a manifest and a build. It does harm only if the stored rows do not meet its condition.
  *
  * @param name of the table, or of the index
  * @param text says what differs
+ * @param fields those that {@link Condition#HAS_FIELDS} asks for
  */
-public record Difference(Subject subject, String name, Condition condition, String text) {
+public record Difference(Subject subject, String name, Condition condition, String text, Set<Member> fields) {
+    public Difference {
+        fields = Set.copyOf(fields);
+    }
+
+    public Difference(Subject subject, String name, Condition condition, String text) {
+        this(subject, name, condition, text, Set.of());
+    }
+
     /** What differs. */
     public enum Subject {
         TABLE("keep the former name, or pass both tables to the constructor and move the rows with"
@@ -37,6 +49,8 @@ public record Difference(Subject subject, String name, Condition condition, Stri
         DECODES,
         /** The build would write the stored bytes for every row. */
         SAME_BYTES,
+        /** The build would write the stored bytes for every row, if it never left out certain fields. */
+        HAS_FIELDS,
         /** The table has no rows. */
         EMPTY
     }

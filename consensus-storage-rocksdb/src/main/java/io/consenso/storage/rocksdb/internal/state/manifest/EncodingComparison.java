@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.manifest;
 
+import io.consenso.internal.codec.DescribedCodec.Member;
 import io.consenso.storage.rocksdb.internal.state.manifest.Difference.Condition;
 import io.consenso.storage.rocksdb.internal.state.manifest.Difference.Subject;
 import io.consenso.storage.rocksdb.proto.StateManifest.Encoding;
@@ -29,6 +30,7 @@ final class EncodingComparison {
     private final Encoding stored;
     private final Encoding declared;
     private final Set<List<Integer>> compared = new HashSet<>();
+    private final Set<Member> needed = new HashSet<>();
     private @Nullable Difference strongest;
 
     EncodingComparison(Subject subject, String table, Encoding stored, Encoding declared) {
@@ -50,13 +52,14 @@ final class EncodingComparison {
                         declared.getCodec());
             }
         } else if (stored.getTypesCount() > 0) {
-            compareTypes(0, 0, "$", false);
+            compareTypes(0, 0, "$", null);
         } else {
             Encodings.conditionOf(declared.getLayout(), stored.getLayout())
                     .ifPresent(condition -> add(
                             condition, "the fields (" + stored.getLayout() + ")", "(" + declared.getLayout() + ")"));
         }
-        return Optional.ofNullable(strongest);
+        return Optional.ofNullable(strongest)
+                .map(found -> new Difference(subject, table, found.condition(), found.text(), needed));
     }
 
     /** Returns whether an application may have written the inner format itself, and passed it to the outer codec. */
@@ -69,16 +72,19 @@ final class EncodingComparison {
         };
     }
 
-    private void compareTypes(int storedPosition, int declaredPosition, String path, boolean isField) {
+    private void compareTypes(int storedPosition, int declaredPosition, String path, @Nullable Member field) {
         JsonType before = stored.getTypes(storedPosition);
         JsonType now = declared.getTypes(declaredPosition);
         if (subject == Subject.VALUES && widens(before.getKind(), now.getKind())) {
             return;
         } else if (!before.getKind().equals(now.getKind())) {
-            add(
-                    conditionOf(before.getKind(), now.getKind(), isField),
-                    "the type " + before.getKind() + " at " + path,
-                    now.getKind());
+            Condition condition = conditionOf(before.getKind(), now.getKind(), field != null);
+            String risk = "";
+            if (condition == Condition.HAS_FIELDS) {
+                needed.add(field);
+                risk = ", which can confuse zero and null";
+            }
+            add(condition, "the type " + before.getKind() + " at " + path, now.getKind() + risk);
         } else if (compared.add(List.of(storedPosition, declaredPosition))) {
             before.getMembersMap().forEach((name, position) -> {
                 if (now.containsMembers(name)) {
@@ -86,7 +92,7 @@ final class EncodingComparison {
                             position,
                             now.getMembersOrThrow(name),
                             path + "." + name,
-                            now.getKind().equals("object"));
+                            now.getKind().equals("object") ? new Member(declaredPosition, name) : null);
                 } else {
                     // The codecs fail at a name that they do not know.
                     boolean onlyLacks = before.getMembersMap()
@@ -106,7 +112,7 @@ final class EncodingComparison {
             return Condition.DECODES;
         } else if (isField && PRIMITIVES.contains(before) != PRIMITIVES.contains(now)) {
             // Both zero and null are left out, so one would be read as the other, with the same bytes.
-            return Condition.EMPTY;
+            return Condition.HAS_FIELDS;
         }
         return Condition.SAME_BYTES;
     }
