@@ -200,11 +200,11 @@ public final class ReplicaOptions {
         return set.feedRetentionBytes.orElse(set.feedRetention.isPresent() ? Long.MAX_VALUE : 1L << 30);
     }
 
-    /** Returns the limit of the events on disk if no retention was set; otherwise empty. */
-    OptionalLong defaultRetentionBytes() {
+    /** Returns how many bytes of events a lack of disk space never drops, because the application has asked for them. */
+    long guaranteedFeedBytes() {
         return set.feedRetention.isEmpty() && set.feedRetentionBytes.isEmpty()
-                ? OptionalLong.of(Math.max(FEED_BYTES, set.feedBytesMax.orElse(feedRetentionBytes())))
-                : OptionalLong.empty();
+                ? set.feedBytesMax.orElse(0)
+                : Long.MAX_VALUE;
     }
 
     public long consumerBacklogBytesMax() {
@@ -601,9 +601,9 @@ public final class ReplicaOptions {
          * Sets how many bytes of events a {@code RocksStateMachine} keeps on disk, before compression. They are part of
          * each snapshot and backup. If only {@link #feedRetention} is set, there is no limit.
          *
-         * <p>If neither is set, the limit is {@link #feedBytesMax} if that is set, but at least 16 MiB. Otherwise it is 1 GiB,
-         * or less on a small volume: beyond 16 MiB, the feeds of a node share a quarter of the space that would be free
-         * without them. These defaults never shrink a feed that a start finds in the snapshot.
+         * <p>If neither is set, a replica keeps 1 GiB while its volume has room. When space gets short, it drops the
+         * oldest events that no named consumer needs and logs a warning, so that commands go on. It still keeps a {@link
+         * #feedBytesMax} that you have set. A retention that you have set holds even if commands then fail for lack of space.
          */
         public Builder feedRetentionBytes(long bytes) {
             feedRetentionBytes = OptionalLong.of(bytes);

@@ -94,7 +94,7 @@ final class ReplicaSettings {
     private ReplicaContext context(Node node, GroupSetup<?> setup) {
         var implied = new ReplicaContext.ImpliedOptions(
                 options.hasDefaultTrailing(),
-                options.defaultRetentionBytes(),
+                options.guaranteedFeedBytes(),
                 options.countsOnSeals(),
                 options.postponesSnapshots());
         Version version = setup.kind().supported(options);

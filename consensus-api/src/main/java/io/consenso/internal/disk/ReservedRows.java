@@ -40,6 +40,15 @@ public interface ReservedRows {
     /** Deletes all rows below a key, in a time that does not depend on their number. */
     void deleteBelow(Family family, byte[] key);
 
+    /** Returns whether the volume has room for the files that {@link #freeBelow} writes. */
+    boolean canFree(Family family);
+
+    /** Deletes the appended rows below a key, and begins to remove them from the files. Waits for the disk. */
+    void freeBelow(Family family, byte[] key);
+
+    /** Returns about which fraction of their size the rows take in files; 1 if that is not known. */
+    double compressedFraction(Family family);
+
     /**
      * Returns the appended rows from a key on, until their values have this size. Returns none if the state is closed. Does
      * not fill the cache. Any thread.

@@ -54,6 +54,21 @@ public final class MemoryRows implements ReservedRows {
     }
 
     @Override
+    public boolean canFree(Family family) {
+        return true;
+    }
+
+    @Override
+    public void freeBelow(Family family, byte[] key) {
+        deleteBelow(family, key);
+    }
+
+    @Override
+    public double compressedFraction(Family family) {
+        return 1;
+    }
+
+    @Override
     public List<Map.Entry<byte[], byte[]>> readAppended(Family family, byte[] from, int bytes) {
         return List.copyOf(of(family).tailMap(from).entrySet());
     }

@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.divergence.Outcomes;
 import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.feed.SpaceWatch;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.timer.GroupTimers;
@@ -36,6 +37,7 @@ public final class StateEffects implements StatePart {
     private final @Nullable CommandEffects effects;
     private final Consumers consumers;
     private final Optional<Subscriptions> subscriptions;
+    private final Optional<SpaceWatch> space;
     private final Consumer<Timer> onParked;
 
     /** Attaches the effects to the state machine, if it takes any. */
@@ -46,6 +48,7 @@ public final class StateEffects implements StatePart {
         onParked = timer -> outcomes.calls().timerSet(timer.name(), Timers.PARKED_MILLIS, timer.command());
         Optional<EffectSource> source = apply.replication().state().feature(EffectSource.class);
         effects = source.isEmpty() ? null : attach(source.get(), context);
+        space = feed().map(feed -> new SpaceWatch(feed, apply));
         consumers = new Consumers(context, feed());
         subscriptions = feed().map(feed ->
                 new Subscriptions(context.name(), context.host(), from -> feed.read(from, PAGE_BYTES, Long.MAX_VALUE)));
@@ -86,11 +89,16 @@ public final class StateEffects implements StatePart {
         return timers;
     }
 
-    /** Watches the timers of a restored snapshot. Call it when the loop can run. */
+    /** Watches the timers and events of a restored snapshot. Call it when the loop can run. */
     public void start() {
         if (effects != null) {
-            apply.lane().execute(timers::publish);
+            apply.lane().execute(this::watch);
         }
+    }
+
+    private void watch() {
+        timers.publish();
+        space.ifPresent(SpaceWatch::arm);
     }
 
     @Override
@@ -146,7 +154,7 @@ public final class StateEffects implements StatePart {
     @Override
     public void afterEntries(long appliedIndex) {
         publishEvents(appliedIndex);
-        timers.publish();
+        watch();
     }
 
     private void publishEvents(long index) {
@@ -184,7 +192,7 @@ public final class StateEffects implements StatePart {
     public void afterRestore(long index, boolean isFetched) {
         publishEvents(index);
         if (isFetched) {
-            timers.publish();
+            watch();
         }
     }
 

@@ -55,8 +55,13 @@ final class Burst {
 
     /** Returns how much is kept besides the retention: the burst, and events that follow while it is read. Or 0. */
     long extraBytes() {
+        return extraBytes(Long.MAX_VALUE);
+    }
+
+    /** Returns {@link #extraBytes()} with at most so many bytes of the events that follow. */
+    long extraBytes(long laterBytesMax) {
         long largest = largestBytes;
-        return largest == 0 ? 0 : largest + laterBytes;
+        return largest == 0 ? 0 : largest + Math.min(laterBytes, laterBytesMax);
     }
 
     private void endIfIdle() {

@@ -16,7 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,18 +98,48 @@ final class DiskEvents implements OlderEvents {
                 || (next.lastMillis() - run.firstMillis() > runMillis && runs.size() < TIMED_RUNS_MAX);
     }
 
-    /** Drops the oldest runs as long as the condition holds. It may ask for the {@link #bytes} that are left. */
-    void dropWhile(Predicate<Run> isExpired) {
-        Place end = null;
-        while (!runs.isEmpty() && isExpired.test(runs.getFirst())) {
-            Run oldest = runs.remove();
+    /** Drops the oldest runs as long as the condition holds for a run and the size of the later ones. */
+    void dropWhile(BiPredicate<Run, Long> mayGo) {
+        long dropped = bytesWhile(mayGo);
+        if (dropped > 0) {
+            rows.deleteBelow(Family.EVENTS, removeRuns(dropped));
+        }
+    }
+
+    /**
+     * Drops runs like {@link #dropWhile}, and frees their space soon. Returns false and drops nothing if they have fewer
+     * bytes than given, or if the volume is too full to free any.
+     */
+    boolean freeWhile(BiPredicate<Run, Long> mayGo, long bytesMin) {
+        long dropped = bytesWhile(mayGo);
+        if (dropped < bytesMin || !rows.canFree(Family.EVENTS)) {
+            return false;
+        }
+        rows.freeBelow(Family.EVENTS, removeRuns(dropped));
+        return true;
+    }
+
+    private long bytesWhile(BiPredicate<Run, Long> mayGo) {
+        long later = bytes;
+        for (Run run : runs) {
+            if (!mayGo.test(run, later - run.bytes())) {
+                break;
+            }
+            later -= run.bytes();
+        }
+        return bytes - later;
+    }
+
+    /** Forgets the oldest runs, which have this size. Returns the first key that stays. */
+    private byte[] removeRuns(long droppedBytes) {
+        long later = bytes - droppedBytes;
+        Run oldest;
+        do {
+            oldest = runs.remove();
             bytes -= oldest.bytes();
-            end = oldest.end();
-        }
-        if (end != null) {
-            beginAt(end);
-            rows.deleteBelow(Family.EVENTS, firstKeyBeyond(end));
-        }
+        } while (bytes > later);
+        beginAt(oldest.end());
+        return firstKeyBeyond(oldest.end());
     }
 
     @Override
@@ -122,8 +152,9 @@ final class DiskEvents implements OlderEvents {
         return bytes;
     }
 
-    long bytesAfterOldestRun() {
-        return runs.isEmpty() ? 0 : bytes - runs.getFirst().bytes();
+    /** Returns about how much of the volume the events take after compression. */
+    long storedBytes() {
+        return (long) (bytes * rows.compressedFraction(Family.EVENTS));
     }
 
     /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. */

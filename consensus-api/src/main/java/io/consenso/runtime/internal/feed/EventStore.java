@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,10 +37,21 @@ final class EventStore {
     /** With a disk, the heap only serves the readers that keep up. */
     private static final long CACHE_BYTES_MAX = 4 << 20;
 
+    /** A spilled event is in a file and in up to two snapshots, and the file keeps it for a while after it is dropped. */
+    private static final int SPILLED_COPIES = 4;
+
+    /** Freeing space costs a compaction and a snapshot, so it waits for this much, and for an eighth of the limit. */
+    private static final long FREED_BYTES_MIN = 256 << 10;
+
+    private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
+
     private final String name;
     private final long heapBytesMax;
     private final RetentionBytes retention;
+    private final long retentionBytes;
     private final long retentionMillis;
+    private final Host host;
+    private final LongSupplier storedBytes = this::storedBytes;
     private final BooleanSupplier hasReaders;
     private final Overflow.FileSource files;
     private final Burst burst;
@@ -50,6 +62,7 @@ final class EventStore {
     private long displacedBytes;
     private long unpublishedBytes;
     private long publishedIndex;
+    private long warningAtNanos = Long.MIN_VALUE;
 
     // At the last publication.
     private volatile long bytes;
@@ -85,6 +98,8 @@ final class EventStore {
         this.name = name;
         heapBytesMax = options.feedBytesMax();
         this.retention = retention;
+        this.host = host;
+        retentionBytes = options.feedRetentionBytes();
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
         this.files = files;
@@ -108,14 +123,14 @@ final class EventStore {
             }
         }
         unpublishedBytes += kept.bytes() - before;
-        long bytesMax = disk == null ? Math.min(heapBytesMax, spilledLimit()) : retention.limit(disk.bytes(), 0);
+        long bytesMax = Math.min(disk == null ? heapBytesMax : retentionBytes, fittingBytes());
         if (unpublishedBytes > bytesMax / 2 && hasReaders.getAsBoolean()) {
-            burst.reach(unpublishedBytes, retention.isScarce() ? bytesMax : Burst.LATER_FACTOR * heapBytesMax);
+            burst.reach(unpublishedBytes, Burst.LATER_FACTOR * heapBytesMax);
         }
         // Most events fit into the last segment, and so touch nothing that the feeds share.
         if (kept.bytes() != before) {
             evict();
-            dropSpilled(spilledLimit());
+            dropSpilled(fittingBytes());
         }
         return length;
     }
@@ -151,7 +166,7 @@ final class EventStore {
         dropOverflowIf(
                 () -> Optional.ofNullable(overflow).filter(Overflow::isClosed).isPresent());
         try {
-            openOverflow().spill(Objects.requireNonNull(kept.oldest()), Math.min(heapBytesMax, spilledLimit()));
+            openOverflow().spill(Objects.requireNonNull(kept.oldest()), Math.min(heapBytesMax, fittingBytes()));
             removeOldest();
             isSpillFailing = false;
         } catch (IOException e) {
@@ -171,10 +186,19 @@ final class EventStore {
         return isSpilling ? overflow : null;
     }
 
-    /** Returns how many spilled bytes the volume has room for. */
-    private long spilledLimit() {
+    /** Returns the size of the events outside the heap, without those that only a burst keeps in files. */
+    private long olderBytes() {
         Overflow older = spilled();
-        return disk != null ? Long.MAX_VALUE : retention.spilledLimit(older == null ? 0 : older.writtenBytes());
+        return disk != null ? disk.bytes() : older != null ? older.writtenBytes() : 0;
+    }
+
+    private long storedBytes() {
+        return disk != null ? disk.storedBytes() : SPILLED_COPIES * olderBytes();
+    }
+
+    /** Returns for how many of the {@link #olderBytes} the volume has room. */
+    private long fittingBytes() {
+        return retention.limit(olderBytes(), storedBytes);
     }
 
     /** Drops the spilled events beyond {@code feedBytesMax}, and those beyond this size that no consumer needs. */
@@ -182,10 +206,29 @@ final class EventStore {
         Overflow older = spilled();
         if (older != null) {
             long extraBytes = burst.extraBytes();
-            older.dropWhile((end, laterBytes) -> laterBytes - extraBytes >= heapBytesMax - kept.bytes()
-                    || (laterBytes - extraBytes >= fittingBytes
-                            && end.index() <= publishedIndex
-                            && !backlog.needs(end)));
+            older.dropWhile((end, laterBytes) -> laterBytes - extraBytes >= heapBytesMax - kept.bytes());
+            long before = older.writtenBytes();
+            older.dropWhile((end, laterBytes) ->
+                    lacksRoom(laterBytes, fittingBytes) && end.index() <= publishedIndex && !backlog.needs(end));
+            if (older.writtenBytes() < before) {
+                warnOfSpace();
+            }
+        }
+    }
+
+    private boolean lacksRoom(long laterBytes, long fittingBytes) {
+        return laterBytes - burst.extraBytes(fittingBytes) >= fittingBytes;
+    }
+
+    private void warnOfSpace() {
+        long now = host.nanoTime();
+        if (now >= warningAtNanos) {
+            warningAtNanos = now + WARNING_PAUSE_NANOS;
+            LOG.warn(
+                    "{}: the feed drops its oldest events and keeps {} KiB, because the volume has little free space."
+                            + " Subscribers that are further behind lose events; enlarge the volume, or use a named consumer",
+                    name,
+                    (kept.bytes() + olderBytes()) >> 10);
         }
     }
 
@@ -247,8 +290,12 @@ final class EventStore {
     void published(long index) {
         publishedIndex = index;
         unpublishedBytes = 0;
+        updateFigures();
+    }
+
+    void updateFigures() {
         Overflow older = spilled();
-        long keptBytes = kept.bytes() + (disk != null ? disk.bytes() : older != null ? older.writtenBytes() : 0);
+        long keptBytes = kept.bytes() + olderBytes();
         // Most groups have no events, and so write nothing here.
         if (keptBytes != 0 || bytes != 0) {
             bytes = keptBytes;
@@ -281,22 +328,37 @@ final class EventStore {
         evict();
     }
 
-    /** Drops the events outside the heap that have passed the retention at this log time. */
+    /** Drops the events outside the heap that have passed the retention at this log time, or have no room. */
     void dropExpired(long logMillis) {
         DiskEvents older = disk;
         if (older == null) {
-            dropSpilled(spilledLimit());
+            dropSpilled(fittingBytes());
             return;
         }
-        long retentionBytes = retention.limit(older.bytes(), displacedBytes);
-        if (retentionMillis == Long.MAX_VALUE && older.bytes() <= retentionBytes) {
+        dropBeyondRetention(older, logMillis);
+        long fitting = fittingBytes();
+        long freedMin = Math.max(FREED_BYTES_MIN, fitting / 8);
+        if (older.bytes() - freedMin >= fitting
+                && older.freeWhile((run, later) -> lacksRoom(later, fitting) && mayDrop(run.end(), later), freedMin)) {
+            warnOfSpace();
+        }
+    }
+
+    /** Returns whether a lack of space could make {@link #dropExpired} drop events. */
+    boolean mayFreeSpace() {
+        return retention.mayShorten(olderBytes() - FREED_BYTES_MIN);
+    }
+
+    private void dropBeyondRetention(DiskEvents older, long logMillis) {
+        // Events that are on disk only because other feeds have taken the heap do not count.
+        if (retentionMillis == Long.MAX_VALUE && older.bytes() - displacedBytes <= retentionBytes) {
             return;
         }
         long extraBytes = burst.extraBytes();
         long keptMillis = extraBytes > 0 ? Long.MIN_VALUE : logMillis - retentionMillis;
         older.dropWhile(
-                run -> (run.lastMillis() < keptMillis || older.bytes() - run.bytes() - extraBytes >= retentionBytes)
-                        && mayDrop(run.end(), older.bytes() - run.bytes()));
+                (run, later) -> (run.lastMillis() < keptMillis || later - displacedBytes - extraBytes >= retentionBytes)
+                        && mayDrop(run.end(), later));
         while (older.keptFrom() == null) {
             EventBlock oldest = kept.oldest();
             if (oldest == null || oldest.lastMillis() >= keptMillis || !mayDrop(oldest.end(), 0)) {
@@ -380,6 +442,6 @@ final class EventStore {
 
     void completeRestore() {
         evict();
-        retention.restored(disk == null ? 0 : disk.bytesAfterOldestRun() + 1);
+        retention.restored(disk == null ? 0 : disk.bytes());
     }
 }

@@ -37,6 +37,7 @@ public final class Feed {
 
     private final ReplicaContext context;
     private final Host.Lane lane;
+    private final RetentionBytes retention;
     private final EventStore store;
     private final Ancestors ancestors;
     private final ReadPace pace;
@@ -68,9 +69,8 @@ public final class Feed {
         this.context = context;
         lane = context.host().lane(context.name() + "-feed");
         var files = new OverflowFiles(context.storage(), context.group());
-        var retention = new RetentionBytes(
-                context.options(),
-                context.implied().defaultRetentionBytes(),
+        retention = new RetentionBytes(
+                context.implied().guaranteedFeedBytes(),
                 () -> context.storage().stateDisk().availableBytes(),
                 context.node().feeds().disk().open());
         store = new EventStore(
@@ -155,6 +155,13 @@ public final class Feed {
     /** Repeats {@link #dropExpired} within an entry that has changed consumers. Apply lane. */
     void dropReleased() {
         store.dropExpired(expiryMillis);
+    }
+
+    /** Reads the free space, and drops the events that have no room. Apply lane. */
+    void checkSpace() {
+        retention.invalidate();
+        dropReleased();
+        store.updateFigures();
     }
 
     /** Returns the size of the kept events. */

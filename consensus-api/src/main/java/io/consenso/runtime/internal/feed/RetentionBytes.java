@@ -4,83 +4,86 @@ package io.consenso.runtime.internal.feed;
 
 import io.consenso.internal.memory.SharedBytes;
 import io.consenso.runtime.ReplicaOptions;
-import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * Decides how many bytes of events stay on disk. A limit that the application has set holds as it is. The default must
- * neither fill a small volume nor drop what an earlier run has kept. So the feeds of a node share a quarter of the free
- * space: each gets what the others leave, and at least an equal part. That is less than 16 MiB only if the volume has no
- * room for so much in each feed. Apply lane only.
+ * Decides for how many bytes of events the volume has room. A feed may take as much as is still free, so that a fetched
+ * snapshot fits beside it. All feeds of a node may take three times that: each gets what the others leave, and at least
+ * an equal part. A limit that the application has set holds on any volume.
+ *
+ * <p>Dropped events free their space only after a compaction and a snapshot. So the limit does not depend on the size
+ * of the feed itself, or each drop would cause the next one. Apply lane only.
  */
 final class RetentionBytes {
-    private static final long DEFAULT_MIN = ReplicaOptions.defaults().feedBytesMax();
-    private static final long DEFAULT_MAX = ReplicaOptions.defaults().feedRetentionBytes();
+    /** The feeds of a node may take this much on any volume. */
+    private static final long POOL_BYTES_MIN = ReplicaOptions.defaults().feedBytesMax();
+
+    private static final int POOL_FACTOR = 3;
+
+    /** Does not count as free, because commands go on writing until dropped events have freed their space. */
+    private static final long MARGIN_BYTES = 64 << 20;
+
+    /** The events of a restored snapshot may take so many shares, so that a start drops them only if it must. */
+    private static final int RESTORED_SHARES = 4;
 
     /** The free space is read again when the feed has gained and lost its part of this much together. */
     private static final long STEP_BYTES = 1 << 20;
 
-    /** A spilled event is in a file and in a snapshot, and both keep it for a while after it is dropped. */
-    private static final int SPILLED_COPIES = 3;
-
-    private final boolean isDefault;
-    private final boolean isShared;
-    private final long configuredMax;
+    private final long guaranteedBytes;
     private final LongSupplier availableBytes;
     private final SharedBytes.Account disk;
     private long restoredBytes;
     private long lastBytes;
     private long turnoverBytes;
-    private long share = Long.MAX_VALUE;
+    private long limit = Long.MAX_VALUE;
 
-    /** @param defaultBytes the limit if the options have no retention */
-    RetentionBytes(
-            ReplicaOptions options, OptionalLong defaultBytes, LongSupplier availableBytes, SharedBytes.Account disk) {
-        this.disk = disk;
-        isDefault = defaultBytes.isPresent();
+    /** @param guaranteedBytes how many bytes of events stay on any volume */
+    RetentionBytes(long guaranteedBytes, LongSupplier availableBytes, SharedBytes.Account disk) {
+        this.guaranteedBytes = guaranteedBytes;
         this.availableBytes = availableBytes;
-        configuredMax = defaultBytes.orElse(options.feedRetentionBytes());
-        isShared = isDefault && Math.max(DEFAULT_MIN, options.feedBytesMax()) < configuredMax;
+        this.disk = disk;
     }
 
     /**
-     * Returns the limit for a feed that has this size now.
+     * Returns the limit for a feed that has so many bytes of events outside the heap.
      *
-     * @param displacedBytes how much is on disk only because other feeds have taken the heap
+     * @param storedBytes returns how much of the volume they take
      */
-    long limit(long keptBytes, long displacedBytes) {
-        long ownMax = configuredMax + (isShared ? 0 : Math.min(displacedBytes, Long.MAX_VALUE - configuredMax));
-        return Math.max(restoredBytes, Math.min(ownMax, share(keptBytes, 1)));
-    }
-
-    /** Returns the limit for the spilled events of a state in the heap, which have this size now. */
-    long spilledLimit(long spilledBytes) {
-        return share(SPILLED_COPIES * spilledBytes, SPILLED_COPIES) / SPILLED_COPIES;
-    }
-
-    /** Returns whether other feeds leave this one less of the volume than it would always get alone. */
-    boolean isScarce() {
-        return share < DEFAULT_MIN;
-    }
-
-    private long share(long keptBytes, int copies) {
-        if (!isShared || keptBytes == lastBytes) {
-            return share;
-        }
-        disk.set(keptBytes);
+    long limit(long keptBytes, LongSupplier storedBytes) {
         turnoverBytes += Math.abs(keptBytes - lastBytes);
         lastBytes = keptBytes;
-        if (keptBytes == 0) {
-            share = Long.MAX_VALUE;
+        if (!mayShorten(keptBytes)) {
+            disk.set(0);
+            limit = Long.MAX_VALUE;
         } else if (turnoverBytes >= disk.equalPartOf(STEP_BYTES)) {
             turnoverBytes = 0;
-            long others = disk.bytesOfOthers();
-            long quarter = availableBytes.getAsLong() / 4 + (others + keptBytes) / 4;
-            long pool = Math.max(DEFAULT_MIN, quarter);
-            long guaranteed = 3 * disk.equalPartOf(quarter) >= copies * DEFAULT_MIN ? copies * DEFAULT_MIN : 0;
-            share = Math.max(guaranteed, Math.max(pool - others, disk.equalPartOf(pool)));
+            limit = measure(keptBytes, Math.max(1, storedBytes.getAsLong()));
         }
-        return share;
+        return limit;
+    }
+
+    private long measure(long keptBytes, long storedBytes) {
+        disk.set(storedBytes);
+        long free = Math.min(Long.MAX_VALUE / POOL_FACTOR, availableBytes.getAsLong() - MARGIN_BYTES);
+        double compression = (double) keptBytes / storedBytes;
+        double share = compression * Math.min(free, shareOf(POOL_FACTOR * free));
+        double least = Math.max((double) guaranteedBytes, compression * shareOf(POOL_BYTES_MIN));
+        double restored = Math.min((double) restoredBytes, RESTORED_SHARES * share);
+        return (long) Math.max(least, Math.max(share, restored));
+    }
+
+    private long shareOf(long poolBytes) {
+        return Math.max(poolBytes - disk.bytesOfOthers(), disk.equalPartOf(poolBytes));
+    }
+
+    /** Returns whether a lack of space could shorten a feed of this size. */
+    boolean mayShorten(long keptBytes) {
+        return keptBytes > guaranteedBytes;
+    }
+
+    /** Lets the next {@link #limit} read the free space. */
+    void invalidate() {
+        turnoverBytes = STEP_BYTES;
     }
 
     /** Any thread. */
@@ -88,8 +91,9 @@ final class RetentionBytes {
         disk.close();
     }
 
-    /** Raises the default limit to the size that keeps all events of a restored snapshot. */
-    void restored(long neededBytes) {
-        restoredBytes = isDefault ? Math.min(neededBytes, DEFAULT_MAX) : 0;
+    /** Records the size of the events on disk in a restored snapshot. */
+    void restored(long bytes) {
+        restoredBytes = bytes;
+        invalidate();
     }
 }

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
  * 4 MiB of the others. It reads everything only after a halt, after damage was found, or if {@code open} throws.
  *
  * <p>Files that RocksDB has replaced in a {@code RocksStateMachine} take space until the next snapshot. So the replica
- * takes a snapshot when they reach a sixteenth of the last one, and at least 16 MiB, or less if
- * the volume has under 4 GiB free.
+ * takes a snapshot when they reach a sixteenth of the last one or half of the free space, and at least 16 MiB, or less
+ * if the volume has under 4 GiB free.
  */
 public final class FileCheck {
     private static final Logger LOG = ForeignText.logger(FileCheck.class);
@@ -138,7 +138,7 @@ public final class FileCheck {
         }
     }
 
-    /** Returns whether the state has deleted a sixteenth of the bytes that it shared with the snapshot. */
+    /** Returns whether the state has deleted so many of the snapshot's files that a new snapshot pays. */
     private boolean keepsUnusedSpace(List<ListedFile> files) {
         LiveLinks live = store.damage().live().orElse(null);
         if (live == null) {
@@ -152,7 +152,8 @@ public final class FileCheck {
                 unused += Files.notExists(live.directory().resolve(file.name())) ? file.length() : 0;
             }
         }
-        return unused >= Math.max(unusedBytesMin(), shared / 16);
+        long tolerated = Math.min(shared / 16, store.files().disk().availableBytes() / 2);
+        return unused >= Math.max(unusedBytesMin(), tolerated);
     }
 
     private long unusedBytesMin() {

@@ -11,7 +11,6 @@ import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /** What all parts of a replica share. */
@@ -40,15 +39,12 @@ public final class ReplicaContext {
      * distinguish a default from a value that was set.
      *
      * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
-     * @param defaultRetentionBytes the limit of the events on disk, if the application has set no retention
+     * @param guaranteedFeedBytes how many bytes of events a lack of disk space never drops
      * @param countsOnSeals whether it has chosen when replies are sealed, and so promises that they are deterministic
      * @param postponesSnapshots whether it may rely on its log alone, as long as it has no snapshot
      */
     public record ImpliedOptions(
-            boolean hasDefaultTrailing,
-            OptionalLong defaultRetentionBytes,
-            boolean countsOnSeals,
-            boolean postponesSnapshots) {}
+            boolean hasDefaultTrailing, long guaranteedFeedBytes, boolean countsOnSeals, boolean postponesSnapshots) {}
 
     public ReplicaContext(
             NodeResources node,

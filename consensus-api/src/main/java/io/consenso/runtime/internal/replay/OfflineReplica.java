@@ -108,7 +108,7 @@ final class OfflineReplica implements Closeable {
                 MemoryBudget.of(MEMORY_BYTES),
                 OptionalLong.empty());
         var setup = new GroupSetup<>(Optional.empty(), Set.of(), false, nothing, replication.style());
-        var implied = new ReplicaContext.ImpliedOptions(true, OptionalLong.empty(), false, true);
+        var implied = new ReplicaContext.ImpliedOptions(true, Long.MAX_VALUE, false, true);
         Version version = setup.kind().supported(OPTIONS);
         var context = new ReplicaContext(node, group, OPTIONS, implied, version, Set.of(), false, List.of());
         var stored = new StoredState(Optional.empty(), SELF, files.storageId(), nothing.name());

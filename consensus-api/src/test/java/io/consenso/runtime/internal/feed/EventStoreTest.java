@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,8 +54,7 @@ class EventStoreTest {
     /** Returns a store on disk with one event in each of the entries 1 to 100, at the time 0. */
     private EventStore filled(ReplicaOptions.Builder options) {
         ReplicaOptions small = options.feedBytesMax(1_000).build();
-        var store =
-                new EventStore("test", small, fixed(small), budget, Host.system(), lane, () -> false, this::newFile);
+        var store = new EventStore("test", small, fixed(), budget, Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 100; index++) {
             store.add(index, 0, List.of(Bytes.wrap(new byte[100])), 0);
@@ -64,20 +62,17 @@ class EventStoreTest {
         return store;
     }
 
-    private static RetentionBytes fixed(ReplicaOptions options) {
-        return new RetentionBytes(options, OptionalLong.empty(), () -> 0, new SharedBytes().open());
+    private static RetentionBytes fixed() {
+        return new RetentionBytes(Long.MAX_VALUE, () -> 0, new SharedBytes().open());
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 25", "8, 16", "100000, 60"})
+    @CsvSource({"114, 25", "8, 16", "200, 60", "100000, 60"})
     void theDefaultRetentionLeavesMostOfASmallVolumeFree(long volumeMebibytes, long keptMebibytes) {
         ReplicaOptions options = ReplicaOptions.defaults();
         AtomicLong used = new AtomicLong();
         var retention = new RetentionBytes(
-                options,
-                OptionalLong.of(1 << 30),
-                () -> (volumeMebibytes << 20) - used.get(),
-                budget.disk().open());
+                0, () -> (volumeMebibytes << 20) - used.get(), budget.disk().open());
         var store = new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 256; index++) {
@@ -94,11 +89,7 @@ class EventStoreTest {
     void theDefaultRetentionRisesAgainWhenSpaceIsFreed() {
         ReplicaOptions options = ReplicaOptions.defaults();
         AtomicLong free = new AtomicLong(40 << 20);
-        var retention = new RetentionBytes(
-                options,
-                OptionalLong.of(options.feedRetentionBytes()),
-                free::get,
-                budget.disk().open());
+        var retention = new RetentionBytes(0, free::get, budget.disk().open());
         var store = new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, this::newFile);
         store.moveTo(rows);
         for (int index = 1; index <= 4_096; index++) {
@@ -197,7 +188,7 @@ class EventStoreTest {
     void theEndOfABurstLeavesTheEventsOfTheNextOne() throws InterruptedException {
         var time = new ManualTime();
         ReplicaOptions options = ReplicaOptions.builder().feedBytesMax(1_000).build();
-        var store = new EventStore("test", options, fixed(options), budget, time, time, () -> true, this::newFile);
+        var store = new EventStore("test", options, fixed(), budget, time, time, () -> true, this::newFile);
         List<Bytes> many = Collections.nCopies(50, Bytes.wrap(new byte[100]));
         store.add(1, 0, many, 0);
         store.published(1);

@@ -22,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,18 +45,18 @@ class SpilledEventsTest {
 
     SpilledEventsTest() {
         others.set(budget.heapBytes());
-        store = open(ReplicaOptions.defaults(), OptionalLong.of(1 << 30));
+        store = open(ReplicaOptions.defaults(), 0);
     }
 
-    private EventStore open(ReplicaOptions options, OptionalLong defaultBytes) {
+    private EventStore open(ReplicaOptions options, long guaranteedBytes) {
         var retention = new RetentionBytes(
-                options, defaultBytes, () -> freeBytes, budget.disk().open());
+                guaranteedBytes, () -> freeBytes, budget.disk().open());
         return new EventStore("test", options, retention, budget, Host.system(), lane, () -> false, bytes -> newFile());
     }
 
-    private void reopen(ReplicaOptions.Builder options, OptionalLong defaultBytes) {
+    private void reopen(ReplicaOptions.Builder options, long guaranteedBytes) {
         store.close();
-        store = open(options.build(), defaultBytes);
+        store = open(options.build(), guaranteedBytes);
     }
 
     private FileChannel newFile() throws IOException {
@@ -128,7 +127,7 @@ class SpilledEventsTest {
     @Test
     void anExplicitLimitHoldsEvenIfItEqualsTheDefault() {
         freeBytes = 1 << 20;
-        reopen(ReplicaOptions.builder().feedBytesMax(16 << 20), OptionalLong.of(16 << 20));
+        reopen(ReplicaOptions.builder().feedBytesMax(16 << 20), 16 << 20);
         emit(600);
 
         assertThat(readAll()).isEqualTo(600);
@@ -137,7 +136,7 @@ class SpilledEventsTest {
     @Test
     void anExplicitRetentionHoldsOnASmallVolume() {
         freeBytes = 1 << 20;
-        reopen(ReplicaOptions.builder().feedRetentionBytes(1 << 30), OptionalLong.empty());
+        reopen(ReplicaOptions.builder().feedRetentionBytes(1 << 30), Long.MAX_VALUE);
         emit(600);
 
         assertThat(readAll()).isEqualTo(600);
@@ -145,7 +144,7 @@ class SpilledEventsTest {
 
     @Test
     void eventsWithoutRoomInTheHeapDoNotUseUpAnExplicitRetention() {
-        reopen(ReplicaOptions.builder().feedRetentionBytes(1 << 20), OptionalLong.empty());
+        reopen(ReplicaOptions.builder().feedRetentionBytes(1 << 20), Long.MAX_VALUE);
         store.moveTo(new MemoryRows());
         emit(400);
         store.dropExpired(0);
@@ -171,7 +170,7 @@ class SpilledEventsTest {
         SnapshotHeader header =
                 SnapshotHeader.newBuilder().setFeed(store.capture()).build();
         others.set(budget.heapBytes());
-        freeBytes = 1 << 20;
+        freeBytes = 84 << 20;
         for (int i = 0; i < 63; i++) {
             budget.disk().open().set(1 << 20);
         }
@@ -181,6 +180,37 @@ class SpilledEventsTest {
         store.dropExpired(0);
 
         assertThat(readAll()).isEqualTo(150);
+    }
+
+    @Test
+    void restoredEventsDoNotKeepAVolumeFull() {
+        var rows = new MemoryRows();
+        store.moveTo(rows);
+        emit(1_500);
+        freeBytes = 0;
+
+        store.restore(SnapshotHeader.newBuilder().setFeed(store.capture()).build(), last, rows);
+        store.completeRestore();
+        store.dropExpired(0);
+
+        assertThat((readAll() * EVENT_BYTES) >> 20).isBetween(16L, 17L);
+    }
+
+    @Test
+    void manyFeedsMayTakeMostOfAVolumeButLeaveRoomForCommands() {
+        for (int i = 0; i < 63; i++) {
+            budget.disk().open().set(20 << 20);
+        }
+        store.moveTo(new MemoryRows());
+        freeBytes = 512 << 20;
+        emit(1_000);
+        store.dropExpired(0);
+        assertThat(readAll()).isEqualTo(1_000);
+
+        freeBytes = 128 << 20;
+        emit(5);
+        store.dropExpired(0);
+        assertThat((readAll() * EVENT_BYTES) >> 20).isEqualTo(3);
     }
 
     @Test

@@ -48,6 +48,21 @@ class UnusedSpaceTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("slow")
+    void aSmallPartOfASnapshotIsFreedWhenSpaceIsShort() throws IOException {
+        PeerId only = startWithFile();
+        Path small = Files.write(cluster.machine(only).live().resolve("segments/small"), new byte[512 << 10]);
+        compact(only);
+        hooks(only).calls.clear();
+
+        Files.delete(small);
+        disk(only).availableBytes = 512 << 10;
+        run(1_100);
+
+        assertThat(hooks(only).calls).containsExactly("capture");
+    }
+
+    @Test
     void snapshotsThatFailAreRequestedLessAndLessOften() throws IOException {
         PeerId only = startWithFile();
         hooks(only).calls.clear();

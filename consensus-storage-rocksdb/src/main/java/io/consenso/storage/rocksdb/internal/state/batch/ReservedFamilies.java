@@ -60,9 +60,11 @@ public final class ReservedFamilies implements ReservedRows {
 
     @Override
     public void append(Family family, byte[] key, byte[] value) {
-        database.get()
-                .orElseThrow(() -> new IOError(new IOException("the state is not open")))
-                .write(nameOf(family), List.of(new Row(key, value)));
+        open().write(nameOf(family), List.of(new Row(key, value)));
+    }
+
+    private StateDatabase open() {
+        return database.get().orElseThrow(() -> new IOError(new IOException("the state is not open")));
     }
 
     @Override
@@ -70,6 +72,21 @@ public final class ReservedFamilies implements ReservedRows {
         // From the first key each time, so that small deletions add up to one that is worth a compaction.
         batch.get().deleteRange(nameOf(family), KeyRange.ALL.until(key));
         save();
+    }
+
+    @Override
+    public boolean canFree(Family family) {
+        return open().canFreeRange(nameOf(family));
+    }
+
+    @Override
+    public void freeBelow(Family family, byte[] key) {
+        open().freeRange(nameOf(family), KeyRange.ALL.until(key));
+    }
+
+    @Override
+    public double compressedFraction(Family family) {
+        return open().compressedFraction(nameOf(family));
     }
 
     @Override

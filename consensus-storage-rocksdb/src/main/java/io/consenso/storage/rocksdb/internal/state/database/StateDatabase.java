@@ -297,7 +297,7 @@ public final class StateDatabase {
             }
             List<Map.Entry<byte[], byte[]>> few = ranges.readerOf(handle).readIfFew(range, RANGE_ROWS_MIN);
             if (few == null) {
-                ranges.delete(handle, range);
+                ranges.delete(handle, range, false);
             } else {
                 write(
                         family,
@@ -305,6 +305,33 @@ public final class StateDatabase {
             }
             return true;
         });
+    }
+
+    /** Returns whether the volume has room for {@link #freeRange}. A write without room would end the database. */
+    public boolean canFreeRange(String family) {
+        return call(() -> directory.toFile().getUsableSpace() > ranges.bytesToFree(existing(family)));
+    }
+
+    /** Deletes the first rows of a family whose keys only rise, and begins to remove them from the files. */
+    public void freeRange(String family, KeyRange range) {
+        call(() -> {
+            checkBackground();
+            ranges.free(existing(family), range);
+            return true;
+        });
+    }
+
+    /** Returns which fraction of their size the rows of an existing family take in files; 1 if there are none. */
+    public double compressedFraction(String family) {
+        return call(() -> ranges.compressedFraction(existing(family)));
+    }
+
+    private ColumnFamilyHandle existing(String family) throws RocksDBException, IOException {
+        ColumnFamilyHandle handle = families.find(null, family);
+        if (handle == null) {
+            throw new IOException("the column family " + family + " is missing");
+        }
+        return handle;
     }
 
     /** After a compaction has failed on a full disk, RocksDB accepts writes for a while, and then blocks them. */

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -24,6 +26,8 @@ import org.rocksdb.WriteOptions;
 final class StoredRanges {
     /** After a new range tombstone, the next read sorts all those of the memtable. */
     private static final int TOMBSTONES_PER_FLUSH = 128;
+
+    private static final long METADATA_BYTES = 1 << 20;
 
     private final RocksDB db;
     private final ColumnFamilies families;
@@ -35,6 +39,9 @@ final class StoredRanges {
     // By the id of the family, which RocksDB never uses again.
     private final Map<Integer, FamilyReader> readers = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> rangeDeletions = new HashMap<>();
+    private final Map<Integer, Compression> compressions = new HashMap<>();
+
+    private record Compression(long storedBytes, long rawBytes) {}
 
     /** @param snapshots the sequence numbers of the open snapshots, at any time */
     StoredRanges(
@@ -52,7 +59,7 @@ final class StoredRanges {
     }
 
     /** Writes a range tombstone, in a time that does not depend on the rows below it. */
-    void delete(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
+    void delete(ColumnFamilyHandle family, KeyRange range, boolean mustCompact) throws RocksDBException {
         byte[] upper = range.upper == null ? endOf(family, range) : range.upper;
         try {
             db.deleteRange(family, writes, range.lower, upper);
@@ -64,7 +71,7 @@ final class StoredRanges {
             deleteEachRow(family, range);
         }
         readerOf(family).onRangeDeletion(range);
-        if (compactions.isWorthwhile(family, range.lower, upper)) {
+        if (mustCompact || compactions.isWorthwhile(family, range.lower, upper)) {
             var pin = new ReadOptions();
             families.pin(pin);
             compactions.add(family, range.lower, upper, () -> {
@@ -75,6 +82,45 @@ final class StoredRanges {
         if (rangeDeletions.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
             families.shared().beginFlush(List.of(family));
         }
+    }
+
+    /**
+     * Deletes a range and compacts it. The tombstone gets a file of its own. Together with the newest rows, that file
+     * would overlap all others, and the compaction would copy the whole family.
+     */
+    void free(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
+        flush(family);
+        delete(family, range, true);
+        flush(family);
+    }
+
+    private void flush(ColumnFamilyHandle family) throws RocksDBException {
+        try (var flush = new FlushOptions()) {
+            db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), family);
+        }
+    }
+
+    /** Returns about how much {@link #free} writes: the memtables, and the file in which the range ends. */
+    long bytesToFree(ColumnFamilyHandle family) throws RocksDBException {
+        long unflushed = db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
+        long largest = db.getColumnFamilyMetaData(family).levels().stream()
+                .flatMap(level -> level.files().stream())
+                .mapToLong(SstFileMetaData::size)
+                .reduce(unflushed, Math::max);
+        return unflushed + largest + METADATA_BYTES;
+    }
+
+    double compressedFraction(ColumnFamilyHandle family) throws RocksDBException {
+        long stored = db.getLongProperty(family, "rocksdb.live-sst-files-size");
+        Compression known = compressions.get(family.getID());
+        if (known == null || known.storedBytes() != stored) {
+            // This may open each file, so it is repeated only when the files have changed.
+            String raw = db.getMapProperty(family, "rocksdb.aggregated-table-properties")
+                    .getOrDefault("raw_value_size", "0");
+            known = new Compression(stored, Long.parseLong(raw));
+            compressions.put(family.getID(), known);
+        }
+        return stored == 0 ? 1 : (double) stored / Math.max(stored, known.rawBytes());
     }
 
     /** RocksDB refuses range tombstones if the application has set a row cache. That would halt all replicas. */
