@@ -195,6 +195,12 @@ final class Manifest {
             return rows(name).findFirst().isEmpty();
         }
         LOG.info("The declaration of {} has changed, so its rows are checked", name);
+        if (difference.condition() == Condition.HAS_FIELDS) {
+            LOG.warn(
+                    "Only the rows of the snapshot are checked: {}. If the former build has written zero or null there since,"
+                            + " or still does, go back to it and declare a migration",
+                    difference.text());
+        }
         long rowsMax = difference.condition() == Condition.UNUSED ? UNUSED_ROWS_MAX : Long.MAX_VALUE;
         if (difference.subject() == Subject.INDEX) {
             return plan.indexesOf(version).stream()
