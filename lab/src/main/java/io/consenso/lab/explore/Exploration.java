@@ -13,6 +13,7 @@ final class Exploration {
     private final int phases;
     private final List<Sample> samples;
     private final List<Failure> failures = new ArrayList<>();
+    private int turn;
 
     Exploration(Subject subject, List<String> families, Part part, long seed) {
         this.subject = subject;
@@ -23,10 +24,10 @@ final class Exploration {
                 .toList();
     }
 
-    /** Runs until this many cases have run, this many have failed, or all families are complete. */
+    /** Runs until this many cases have run, this many have failed, or all families are complete. A later call continues. */
     void run(long casesMax, int failuresMax, Consumer<Failure> onFailure) {
-        for (int turn = 0; cases() < casesMax && failures.size() < failuresMax && !isComplete(); turn++) {
-            samples.get(turn % samples.size())
+        while (cases() < casesMax && !isOver(failuresMax)) {
+            samples.get(turn++ % samples.size())
                     .next()
                     .flatMap(next -> Run.of(next).violation().map(violation -> new Failure(next, violation)))
                     .map(Failure::reduced)
@@ -45,8 +46,8 @@ final class Exploration {
         return failures;
     }
 
-    private boolean isComplete() {
-        return samples.stream().allMatch(Sample::isComplete);
+    boolean isOver(int failuresMax) {
+        return failures.size() >= failuresMax || samples.stream().allMatch(Sample::isComplete);
     }
 
     /** Returns a line with the number of cases and the size of the space. */

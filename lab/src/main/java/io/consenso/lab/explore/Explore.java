@@ -11,8 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
@@ -27,6 +30,7 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 public final class Explore implements Callable<Integer> {
     private static final Path PICTURES = Path.of("target", "simulation");
+    private static final long CASES = 100;
 
     @Option(
             names = "--script",
@@ -46,9 +50,15 @@ public final class Explore implements Callable<Integer> {
 
     @Option(
             names = "--cases",
-            defaultValue = "100",
-            description = "How many cases for each script, engine and setting of leases; 100 by default.")
-    private long cases;
+            description = "How many cases for each script, engine and setting of leases; 100 by default. "
+                    + "With --minutes, the minimum; 1 by default.")
+    private Long cases;
+
+    @Option(names = "--minutes", description = "Runs further cases of all scripts until this many minutes have passed.")
+    private Long minutes;
+
+    @Option(names = "--threads", description = "How many cases run in parallel; one per core by default.")
+    private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(
             names = "--part",
@@ -110,8 +120,8 @@ public final class Explore implements Callable<Integer> {
     }
 
     private List<Subject> subjects() {
-        if (cases < 1 || failuresMax < 1) {
-            throw new IllegalArgumentException("--cases and --failures must be positive");
+        if (cases() < 1 || failuresMax < 1 || threads < 1) {
+            throw new IllegalArgumentException("--cases, --failures and --threads must be positive");
         }
         if (!Space.FAMILIES.containsAll(families)) {
             throw new IllegalArgumentException("--family is one of " + Space.FAMILIES + ", not " + families);
@@ -140,22 +150,54 @@ public final class Explore implements Callable<Integer> {
     private int explore(List<Subject> subjects) {
         Part chosen = checked(() -> Part.parse(part));
         System.out.println("seed: " + seed);
-        long run = 0;
-        long failed = 0;
-        for (Subject subject : subjects) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes == null ? 0 : minutes);
+        Queue<Exploration> explorations = new ConcurrentLinkedQueue<>();
+        Turns.take(subjects, threads, subject -> {
             Exploration exploration = new Exploration(subject, families, chosen, seed);
-            exploration.run(
-                    cases, failuresMax, failure -> System.out.println("case " + exploration.cases() + ": " + failure));
-            System.out.println(exploration.summary());
-            if (shares) {
-                exploration.shares().forEach(System.out::println);
+            explorations.add(exploration);
+            run(exploration, cases());
+            if (minutes == null) {
+                report(exploration);
             }
-            run += exploration.cases();
-            failed += exploration.failures().size();
+            return false;
+        });
+        if (minutes != null) {
+            search(explorations, deadlineNanos);
+            explorations.forEach(this::report);
         }
+        long run = explorations.stream().mapToLong(Exploration::cases).sum();
+        long failed =
+                explorations.stream().mapToLong(done -> done.failures().size()).sum();
         // Other tools parse this line.
         System.out.println((run - failed) + " passed, " + failed + " failed");
         return failed == 0 && run > 0 ? 0 : 1;
+    }
+
+    private long cases() {
+        return cases == null ? (minutes == null ? CASES : 1) : cases;
+    }
+
+    /** Runs one case of each exploration in turn, until the deadline. */
+    private void search(Queue<Exploration> explorations, long deadlineNanos) {
+        Turns.take(explorations, threads, exploration -> {
+            if (System.nanoTime() - deadlineNanos >= 0 || exploration.isOver(failuresMax)) {
+                return false;
+            }
+            run(exploration, exploration.cases() + 1);
+            return true;
+        });
+    }
+
+    private void run(Exploration exploration, long casesMax) {
+        exploration.run(
+                casesMax, failuresMax, failure -> System.out.println("case " + exploration.cases() + ": " + failure));
+    }
+
+    private synchronized void report(Exploration exploration) {
+        System.out.println(exploration.summary());
+        if (shares) {
+            exploration.shares().forEach(System.out::println);
+        }
     }
 
     private static int replay(Case explored) throws IOException {

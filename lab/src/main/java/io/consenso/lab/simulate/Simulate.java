@@ -28,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -77,12 +78,15 @@ public final class Simulate implements Callable<Integer> {
                             + "Uses only the options for seeds, engines, minutes and threads.")
     private boolean recipes;
 
-    @Option(names = "--seeds", description = "How many seeds each engine runs with; 100 by default.")
+    @Option(
+            names = "--seeds",
+            description =
+                    "How many seeds each engine runs with; 100 by default. With --minutes, the minimum; 1 by default.")
     private Long seeds;
 
     @Option(
             names = "--seed",
-            description = "The first seed, and the only one unless --seeds is given; random by default.")
+            description = "The first seed, and the only one without --seeds or --minutes; random by default.")
     private Long seed;
 
     @Option(
@@ -97,17 +101,17 @@ public final class Simulate implements Callable<Integer> {
             description = "Injects only these kinds of faults, such as leave,crash; all kinds by default.")
     private List<String> kinds = List.of();
 
-    @Option(names = "--minutes", description = "Starts no run after this many minutes.")
+    @Option(names = "--minutes", description = "Runs further seeds until this many minutes have passed.")
     private Long minutes;
+
+    @Option(names = "--minutes-max", description = "Starts no run after this many minutes, even if seeds remain.")
+    private Long minutesMax;
 
     @Option(names = "--nightly", description = "Runs new seeds until Ctrl-C, also after failures.")
     private boolean nightly;
 
-    @Option(
-            names = "--threads",
-            defaultValue = "2",
-            description = "How many runs are executed in parallel; 2 by default.")
-    private int threads;
+    @Option(names = "--threads", description = "How many runs are executed in parallel; one per core by default.")
+    private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--replicas", description = "How many replicas; 3 or 5 by default.")
     private Integer replicas;
@@ -237,12 +241,9 @@ public final class Simulate implements Callable<Integer> {
         long first = seed == null ? ThreadLocalRandom.current().nextLong(FRESH_MAX) : seed;
         System.out.println("first seed: " + first + "; parallel runs: " + threads);
         stopAtCtrlC();
+        List<Protocol> protocols = named(() -> Protocol.allNamed(engine));
         RecipeCampaign campaign = new RecipeCampaign(
-                named(() -> Protocol.allNamed(engine)),
-                first,
-                seeds(),
-                nightly ? Integer.MAX_VALUE : 1,
-                () -> stopping);
+                protocols, first, seeds(), nightly ? Integer.MAX_VALUE : 1, stopCondition(protocols.size()));
         return campaign.run(threads, atMost()) ? 0 : 1;
     }
 
@@ -269,20 +270,30 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private long seeds() {
-        if (nightly) {
+        if (nightly || minutes != null) {
             return Long.MAX_VALUE;
         }
         return seeds == null ? (seed == null ? SEEDS : 1) : seeds;
     }
 
+    /** Returns the condition that a campaign checks once before each run. */
+    private BooleanSupplier stopCondition(int runsPerSeed) {
+        if (minutes == null) {
+            return () -> stopping;
+        }
+        long runsMin = Math.multiplyExact(seeds == null ? 1 : seeds, runsPerSeed);
+        TimedSearch search = new TimedSearch(runsMin, Duration.ofMinutes(minutes), System::nanoTime);
+        return () -> stopping || !search.tryStart();
+    }
+
     private Duration atMost() {
-        return minutes == null ? Duration.ofDays(1_000) : Duration.ofMinutes(minutes);
+        return minutesMax == null ? Duration.ofDays(1_000) : Duration.ofMinutes(minutesMax);
     }
 
     private Campaign campaign(List<? extends Trial<?>> trials) {
         Campaign campaign = new Campaign(trials)
                 .threads(threads)
-                .stopWhen(() -> stopping)
+                .stopWhen(stopCondition(trials.size()))
                 .onProgress(this::progress)
                 .onFailure(this::print);
         long first = seed == null ? campaign.firstSeed() : seed;

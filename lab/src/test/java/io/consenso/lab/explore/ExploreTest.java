@@ -9,6 +9,8 @@ import io.consenso.testkit.trace.Trace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -196,6 +198,22 @@ class ExploreTest {
     }
 
     @Test
+    void itemsTakeTurnsUntilEachIsDone() {
+        List<Integer> turns = new ArrayList<>();
+        Turns.take(List.of(3, 1, 2), 1, item -> turns.add(item) && Collections.frequency(turns, item) < item);
+        assertThat(turns).containsExactly(3, 1, 2, 3, 2, 3);
+    }
+
+    @Test
+    void aContinuedExplorationGoesOnWithTheNextFamily() {
+        Subject subject = new Subject(Script.named("hand-over"), Protocol.RAFT, false);
+        Exploration exploration = new Exploration(subject, List.of("single", "outage"), Part.WHOLE, 1);
+        exploration.run(1, 1, failure -> {});
+        exploration.run(2, 1, failure -> {});
+        assertThat(exploration.shares()).hasSize(2).allMatch(share -> share.contains(" 1 cases "));
+    }
+
+    @Test
     void wrongOptionsAreRefused() {
         for (String option : List.of(
                 "--script=x",
@@ -203,6 +221,7 @@ class ExploreTest {
                 "--leases=x",
                 "--family=x",
                 "--cases=0",
+                "--threads=0",
                 "--part=3/2",
                 "--part=0/2",
                 "--case=down:n9@0-")) {

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,22 @@ class SimulateTest {
         assertThat(Simulate.words("--engine=paxos --schedule='1s crash n1; 2s reset n1+n2'  # what it was"))
                 .containsExactly("--engine=paxos", "--schedule=1s crash n1; 2s reset n1+n2");
         assertThat(Simulate.words("# only a comment")).isEmpty();
+    }
+
+    @Test
+    void aSearchGoesOnUntilTheTimeIsUp() {
+        AtomicLong clock = new AtomicLong(-5);
+        TimedSearch search = new TimedSearch(1, Duration.ofNanos(10), clock::get);
+        assertThat(List.of(search.tryStart(), search.tryStart())).containsOnly(true);
+        clock.addAndGet(10);
+        assertThat(search.tryStart()).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    void aSearchRunsItsMinimumAfterTheTimeIsUp() {
+        assertThat(run(0, "--engine=both", "--seed=8", "--seeds=2", "--minutes=0", "--faulty-seconds=1"))
+                .endsWith("4 passed, 0 failed");
     }
 
     @Test
