@@ -35,6 +35,7 @@
   <modules>
     <module>bom</module>
     <module>consensus-api</module>
+    <module>tests/fixtures</module>
     <module>consensus-partitions</module>
     <module>consensus-testkit</module>
     <!-- These are built two at a time. The slowest come first, so that none is left to run alone. -->
@@ -216,6 +217,11 @@
       <dependency>
         <groupId>io.consenso</groupId>
         <artifactId>consensus-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-test-fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

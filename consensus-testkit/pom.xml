@@ -41,6 +41,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-test-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
@@ -75,10 +80,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- AnyInput measures allocation; the module itself needs no management. -->
               <compilerArgs combine.children="append">
-                <arg>--add-modules=java.management,jdk.management</arg>
-                <arg>--add-reads=io.consenso.testkit=java.management,jdk.management</arg>
                 <!-- The tests of the archive encode log entries. -->
                 <arg>--add-exports=io.consenso.api/io.consenso.runtime.proto=io.consenso.testkit</arg>
               </compilerArgs>
@@ -95,23 +97,6 @@
           <!-- Tests parse the pictures; the module itself needs no XML. -->
           <argLine>@{argLine} ${test.jvm} --add-reads io.consenso.testkit=java.xml --add-exports io.consenso.api/io.consenso.runtime.proto=io.consenso.testkit</argLine>
         </configuration>
-      </plugin>
-      <plugin>
-        <!-- For the tests of the other modules. Not published. -->
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>tests</id>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <excludes>
-                <exclude>logback-test.xml</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

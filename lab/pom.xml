@@ -43,22 +43,23 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
-      <artifactId>consensus-testkit</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>consensus-test-fixtures</artifactId>
+      <scope>test</scope>
     </dependency>
-    <!-- The test classes of the engines check invariants in the simulations. -->
+    <!-- The test classes of the engines check invariants in the simulations. They do not exist yet in the phase compile. -->
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-raft</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-paxos</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

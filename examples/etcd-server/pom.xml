@@ -107,8 +107,11 @@
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-testkit</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-test-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

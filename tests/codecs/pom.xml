@@ -56,9 +56,7 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
-      <artifactId>consensus-testkit</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>consensus-test-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

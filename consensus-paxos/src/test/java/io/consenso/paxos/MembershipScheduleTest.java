@@ -5,7 +5,7 @@ package io.consenso.paxos;
 import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.ProtocolInvariants;
 import io.consenso.testkit.engine.RandomSchedule;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

@@ -11,7 +11,7 @@ import io.consenso.paxos.internal.wire.Ballot;
 import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples;
 
-import static io.consenso.testkit.input.AnyInput.checkText;
+import static io.consenso.tests.fixtures.AnyInput.checkText;
 
 import java.util.List;
 import java.util.Random;

@@ -53,7 +53,7 @@ class CheckSelectionTest {
 
     @Test
     void aSharedFixtureSelectsTheModulesThatUseIt() throws Exception {
-        assertThat(selectedBy("consensus-testkit/src/test/java/io/consenso/testkit/trial/Seeds.java", 0))
+        assertThat(selectedBy("tests/fixtures/src/main/java/io/consenso/tests/fixtures/Seeds.java", 0))
                 .containsPattern("modules: .*consensus-paxos .*tests/runtime");
     }
 

@@ -14,7 +14,7 @@ import io.consenso.PeerId;
 import io.consenso.coordination.Member;
 import io.consenso.coordination.agreement.FaultyCommander.Reach;
 import io.consenso.coordination.agreement.RoundAlgorithm.Outcome;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

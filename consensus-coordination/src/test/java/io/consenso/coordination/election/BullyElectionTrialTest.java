@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
 import io.consenso.coordination.election.BullyElectionTest.Times;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;

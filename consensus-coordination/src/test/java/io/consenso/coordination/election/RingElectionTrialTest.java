@@ -5,7 +5,7 @@ package io.consenso.coordination.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;

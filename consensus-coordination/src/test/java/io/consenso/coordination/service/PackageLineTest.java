@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
-import io.consenso.testkit.PackageLineContract;
+import io.consenso.tests.fixtures.PackageLineContract;
 import java.util.List;
 
 /** Checks that the packages of the service are layered. */

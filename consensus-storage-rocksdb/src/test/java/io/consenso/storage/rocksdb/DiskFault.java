@@ -36,7 +36,7 @@ public record DiskFault(long seed, int powerAt, boolean pagesReorder, Kind kind,
         READ,
         /** Files and directories cannot be opened, with EMFILE. */
         NOFILE,
-        /** The storage's own code throws an {@link OutOfMemoryError}, see {@link io.consenso.testkit.FailingMemory}. */
+        /** The storage's own code throws an {@link OutOfMemoryError}, see {@link io.consenso.tests.fixtures.FailingMemory}. */
         MEMORY,
         /** Files cannot be opened with O_DIRECT, with EINVAL. */
         DIRECT

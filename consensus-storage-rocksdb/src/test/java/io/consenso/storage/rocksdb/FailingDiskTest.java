@@ -10,7 +10,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.storage.rocksdb.FaultyDisk.Outcome;
 import io.consenso.storage.rocksdb.ScriptedProcess.End;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

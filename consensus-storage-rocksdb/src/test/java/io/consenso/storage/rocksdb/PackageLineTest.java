@@ -17,7 +17,7 @@ import io.consenso.storage.rocksdb.internal.state.budget.StateBudget;
 import io.consenso.storage.rocksdb.migration.Migration;
 import io.consenso.storage.rocksdb.migration.MigrationException;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
-import io.consenso.testkit.PackageLineContract;
+import io.consenso.tests.fixtures.PackageLineContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.storage.rocksdb.FaultyDisk.Outcome;
 import io.consenso.storage.rocksdb.ScriptedProcess.End;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.Set;

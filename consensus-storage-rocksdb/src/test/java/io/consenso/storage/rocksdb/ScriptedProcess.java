@@ -7,7 +7,7 @@ import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
 import io.consenso.spi.Storage;
 import io.consenso.spi.StorageFullException;
-import io.consenso.testkit.FailingMemory;
+import io.consenso.tests.fixtures.FailingMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;

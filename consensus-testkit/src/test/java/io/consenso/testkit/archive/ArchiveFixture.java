@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

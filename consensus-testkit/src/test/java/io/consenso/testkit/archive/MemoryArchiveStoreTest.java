@@ -3,6 +3,8 @@
 package io.consenso.testkit.archive;
 
 import io.consenso.spi.ArchiveStore;
+import io.consenso.tests.fixtures.ArchiveStoreContract;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 
 class MemoryArchiveStoreTest extends ArchiveStoreContract {
     @Override

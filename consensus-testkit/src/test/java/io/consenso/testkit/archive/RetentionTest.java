@@ -12,6 +12,7 @@ import io.consenso.runtime.internal.history.LogPoint;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.SnapshotUpload;
 import io.consenso.spi.ArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

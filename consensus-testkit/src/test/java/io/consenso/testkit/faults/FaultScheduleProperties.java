@@ -4,7 +4,6 @@ package io.consenso.testkit.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.testkit.FixedSeed;
 import java.time.Duration;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -12,13 +11,11 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.Lifespan;
 import net.jqwik.api.lifecycle.PerProperty;
 import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.Store;
 
-@AddLifecycleHook(FixedSeed.class)
 class FaultScheduleProperties {
     private static final int RUNS_MAX = 400;
     private static final Store<Integer> RUNS = Store.create("runs", Lifespan.PROPERTY, () -> 0);

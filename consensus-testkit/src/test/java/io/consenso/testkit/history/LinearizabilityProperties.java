@@ -5,7 +5,6 @@ package io.consenso.testkit.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
-import io.consenso.testkit.FixedSeed;
 import io.consenso.testkit.history.Linearizability.Result;
 import io.consenso.testkit.history.Linearizability.Verdict;
 import io.consenso.testkit.history.Operation.Kind;
@@ -19,10 +18,8 @@ import java.util.random.RandomGenerator;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.statistics.Statistics;
 
-@AddLifecycleHook(FixedSeed.class)
 class LinearizabilityProperties {
     @Property(tries = 300)
     void linearizableHistoriesAreAccepted(

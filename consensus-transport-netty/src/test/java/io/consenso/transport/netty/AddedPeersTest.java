@@ -9,7 +9,7 @@ import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.transport.netty.internal.wire.WireFormat;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.consenso.testkit.PackageLineContract;
+import io.consenso.tests.fixtures.PackageLineContract;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

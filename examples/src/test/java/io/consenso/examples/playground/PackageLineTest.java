@@ -4,7 +4,7 @@ package io.consenso.examples.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.testkit.PackageLineContract;
+import io.consenso.tests.fixtures.PackageLineContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.kubernetes;
 
-import static io.consenso.testkit.input.AnyInput.checkBytes;
+import static io.consenso.tests.fixtures.AnyInput.checkBytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;

@@ -9,7 +9,7 @@ import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.storage.rocksdb.RocksStorage;
-import io.consenso.testkit.RealGroup;
+import io.consenso.tests.fixtures.RealGroup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;

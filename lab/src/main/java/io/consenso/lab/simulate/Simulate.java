@@ -5,8 +5,6 @@ package io.consenso.lab.simulate;
 import com.sun.management.OperatingSystemMXBean;
 import io.consenso.ReplicatedState;
 import io.consenso.examples.Protocol;
-import io.consenso.paxos.TestedPaxos;
-import io.consenso.raft.TestedRaft;
 import io.consenso.testkit.TrialContract;
 import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.faults.FaultKind;
@@ -353,10 +351,19 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private static TestedEngine<?> engine(Protocol protocol) {
-        return switch (protocol) {
-            case RAFT -> new TestedRaft();
-            case PAXOS -> new TestedPaxos();
+        // These classes need the internals of their engines, so they are compiled with the engines' tests.
+        String name = switch (protocol) {
+            case RAFT -> "io.consenso.raft.TestedRaft";
+            case PAXOS -> "io.consenso.paxos.TestedPaxos";
         };
+        try {
+            return Class.forName(name)
+                    .asSubclass(TestedEngine.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the lab needs the tests of the engines; build without maven.test.skip", e);
+        }
     }
 
     /** Ctrl-C stops new runs. The process ends when the current runs have been reported. */

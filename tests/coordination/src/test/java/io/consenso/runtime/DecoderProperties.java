@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
-import static io.consenso.testkit.input.AnyInput.checkBytes;
+import static io.consenso.tests.fixtures.AnyInput.checkBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -13,8 +13,8 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
-import io.consenso.testkit.input.AnyInput;
 import io.consenso.tests.coordination.input.RecordedGroup;
+import io.consenso.tests.fixtures.AnyInput;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.autopilot;
 
-import static io.consenso.testkit.input.AnyInput.checkBytes;
-import static io.consenso.testkit.input.AnyInput.checkText;
+import static io.consenso.tests.fixtures.AnyInput.checkBytes;
+import static io.consenso.tests.fixtures.AnyInput.checkText;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.autopilot.proto.ProcessState;

@@ -11,7 +11,7 @@ import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
 import io.consenso.MigratingState;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

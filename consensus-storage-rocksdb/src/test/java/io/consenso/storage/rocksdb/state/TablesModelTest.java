@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.integration;
 
-import io.consenso.testkit.RealGroup;
+import io.consenso.tests.fixtures.RealGroup;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.integration;
 
-import static io.consenso.testkit.RealGroup.await;
+import static io.consenso.tests.fixtures.RealGroup.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.coordination.service.Coordination;

@@ -9,7 +9,7 @@ import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.raft.Raft;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
-import io.consenso.testkit.RealGroup;
+import io.consenso.tests.fixtures.RealGroup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CodecException;
-import io.consenso.testkit.input.AnyInput;
+import io.consenso.tests.fixtures.AnyInput;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;

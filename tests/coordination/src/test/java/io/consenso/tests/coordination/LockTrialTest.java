@@ -10,7 +10,7 @@ import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.simulation.LinkOptions;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.time.Duration;
 import java.util.random.RandomGenerator;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.examples.Protocol;
 import io.consenso.testkit.faults.FaultKind;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

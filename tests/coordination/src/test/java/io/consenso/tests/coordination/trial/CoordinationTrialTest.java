@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.coordination.trial;
 
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;

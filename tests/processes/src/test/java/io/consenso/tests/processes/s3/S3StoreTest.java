@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.consenso.Bytes;
 import io.consenso.spi.ArchiveStore;
-import io.consenso.testkit.archive.ArchiveStoreContract;
+import io.consenso.tests.fixtures.ArchiveStoreContract;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.files;
 
-import static io.consenso.testkit.input.AnyInput.checkBytes;
+import static io.consenso.tests.fixtures.AnyInput.checkBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

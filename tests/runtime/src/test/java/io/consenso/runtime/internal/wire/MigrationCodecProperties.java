@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.wire;
 
-import static io.consenso.testkit.input.AnyInput.checkBytes;
+import static io.consenso.tests.fixtures.AnyInput.checkBytes;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;

@@ -14,7 +14,7 @@ import io.consenso.PeerId;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.Backup;
-import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.Restores;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.io.ByteArrayInputStream;

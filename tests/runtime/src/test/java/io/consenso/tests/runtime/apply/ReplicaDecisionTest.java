@@ -16,7 +16,7 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Undeclared;
 import java.io.EOFException;
 import java.time.Duration;

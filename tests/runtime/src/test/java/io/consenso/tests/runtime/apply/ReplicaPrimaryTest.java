@@ -13,7 +13,7 @@ import io.consenso.PrimaryStateMachine;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Undeclared;
 import java.io.EOFException;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
-import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import io.consenso.tests.runtime.fixture.Restores;
 import java.time.Duration;

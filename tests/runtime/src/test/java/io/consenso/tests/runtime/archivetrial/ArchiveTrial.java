@@ -11,7 +11,7 @@ import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.RestorableRange;
 import io.consenso.runtime.internal.history.Verification;
 import io.consenso.spi.ArchiveStore;
-import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.archivetrial.Chronicle.State;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.io.IOException;

@@ -4,7 +4,7 @@ package io.consenso.tests.runtime.archivetrial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import java.util.Map;
 import java.util.TreeMap;

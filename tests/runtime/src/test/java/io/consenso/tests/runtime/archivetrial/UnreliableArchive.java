@@ -4,9 +4,9 @@ package io.consenso.tests.runtime.archivetrial;
 
 import io.consenso.Bytes;
 import io.consenso.spi.ArchiveStore;
-import io.consenso.testkit.archive.MemoryArchiveStore;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

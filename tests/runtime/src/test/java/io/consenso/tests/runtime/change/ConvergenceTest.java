@@ -9,7 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.change.Account.Build;
 import java.util.ArrayList;
 import java.util.List;

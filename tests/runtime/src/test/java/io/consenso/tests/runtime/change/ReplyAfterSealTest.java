@@ -15,7 +15,7 @@ import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import io.consenso.StateMachine;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.runtime.Backup;
-import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

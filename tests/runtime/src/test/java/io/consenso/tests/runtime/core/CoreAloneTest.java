@@ -16,7 +16,7 @@ import io.consenso.testkit.history.Model;
 import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.CoreGroup;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import java.time.Duration;

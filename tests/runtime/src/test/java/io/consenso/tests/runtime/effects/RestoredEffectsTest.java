@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.EventPosition;
 import io.consenso.PeerId;
-import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.Restores;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.runtime.input;
 
-import static io.consenso.testkit.input.AnyInput.checkText;
+import static io.consenso.tests.fixtures.AnyInput.checkText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Addresses;

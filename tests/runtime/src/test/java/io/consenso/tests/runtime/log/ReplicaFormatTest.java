@@ -16,7 +16,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.SimulatedNode;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -12,7 +12,7 @@ import io.consenso.runtime.proto.PeerStorage;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -15,7 +15,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
-import io.consenso.testkit.RealGroup;
+import io.consenso.tests.fixtures.RealGroup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +51,8 @@ class RealWipedFounderTest {
             try (Node first = emptyNode(ids.get(place))) {
                 Replica founder = replica(first).start();
                 founder.propose(Bytes.EMPTY).get();
-                founder.admin().changeMembership(founder.status()
+                founder.admin()
+                        .changeMembership(founder.status()
                                 .membership()
                                 .withVoter(second.self(), second.transport().address())
                                 .withVoter(third.self(), third.transport().address()))

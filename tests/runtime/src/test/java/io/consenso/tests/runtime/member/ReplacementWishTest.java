@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.util.List;

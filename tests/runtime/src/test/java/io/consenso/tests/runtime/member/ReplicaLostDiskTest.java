@@ -13,7 +13,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedDisk;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;

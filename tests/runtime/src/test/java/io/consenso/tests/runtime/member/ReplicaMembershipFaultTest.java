@@ -19,7 +19,7 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;

@@ -20,7 +20,7 @@ import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.ProcessCrashed;
 import io.consenso.testkit.simulation.SimulatedNode;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;

@@ -17,7 +17,7 @@ import io.consenso.raft.Raft;
 import io.consenso.raft.RaftOptions;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedDisk;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;

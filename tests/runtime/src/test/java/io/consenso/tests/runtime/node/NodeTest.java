@@ -14,7 +14,7 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import io.consenso.tests.runtime.fixture.HookedMachine;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import io.consenso.ReadMode;
 import io.consenso.Standing;
 import io.consenso.partitions.Placement;
 import io.consenso.testkit.simulation.FrameFilter;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.partitions.internal.plan.Capacity;
 import io.consenso.partitions.internal.plan.Planner;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;

@@ -23,7 +23,7 @@ import io.consenso.runtime.internal.commandlog.StoredHistory;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.IOException;
 import java.io.InputStream;

@@ -12,7 +12,7 @@ import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

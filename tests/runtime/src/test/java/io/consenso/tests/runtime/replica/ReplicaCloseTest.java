@@ -10,7 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.HookedMachine;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.util.ArrayList;

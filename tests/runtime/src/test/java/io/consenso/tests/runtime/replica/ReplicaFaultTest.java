@@ -25,7 +25,7 @@ import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.trace.FrameLabels;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -17,7 +17,7 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedNode;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;

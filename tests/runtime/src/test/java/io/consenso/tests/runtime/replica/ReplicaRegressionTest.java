@@ -14,7 +14,7 @@ import io.consenso.testkit.simulation.ForwardingHost;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import java.time.Duration;
 import java.util.List;

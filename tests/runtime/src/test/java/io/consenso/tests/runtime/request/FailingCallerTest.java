@@ -19,7 +19,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
-import io.consenso.testkit.RealGroup;
+import io.consenso.tests.fixtures.RealGroup;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import io.consenso.tests.runtime.fixture.HookedMachine;
 import io.consenso.tests.runtime.partitions.Tally;

@@ -19,7 +19,7 @@ import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import io.consenso.raft.Raft;
 import io.consenso.raft.RaftOptions;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;

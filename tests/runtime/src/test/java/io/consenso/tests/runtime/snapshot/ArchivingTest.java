@@ -12,7 +12,7 @@ import io.consenso.runtime.internal.history.ArchivedHistory;
 import io.consenso.runtime.internal.history.Moment;
 import io.consenso.runtime.internal.history.RestorableRange;
 import io.consenso.runtime.internal.history.Verification;
-import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.io.IOException;

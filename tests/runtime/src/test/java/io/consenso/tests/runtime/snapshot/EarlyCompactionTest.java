@@ -12,7 +12,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage.CompactionAdvice;
 import io.consenso.testkit.engine.ForwardingEngine;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.FilterInputStream;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.consenso.Command;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState.Snapshot;
 import io.consenso.StateMachine;
-import io.consenso.testkit.archive.MemoryArchiveStore;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.InputStream;
 import java.io.OutputStream;

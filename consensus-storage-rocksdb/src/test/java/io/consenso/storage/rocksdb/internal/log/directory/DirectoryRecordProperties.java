@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.log.directory;
 
-import static io.consenso.testkit.input.AnyInput.checkBytes;
-import static io.consenso.testkit.input.AnyInput.checkText;
+import static io.consenso.tests.fixtures.AnyInput.checkBytes;
+import static io.consenso.tests.fixtures.AnyInput.checkText;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

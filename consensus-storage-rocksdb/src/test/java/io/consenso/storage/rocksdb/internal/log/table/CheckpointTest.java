@@ -15,7 +15,7 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.StoredModel;
 import io.consenso.storage.rocksdb.Writes;
 import io.consenso.storage.rocksdb.internal.log.journal.JournalRecord;
-import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.fixtures.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
