@@ -44,6 +44,7 @@
     <module>consensus-transport-netty</module>
     <module>consensus-raft</module>
     <module>tests/runtime</module>
+    <module>tests/partitions</module>
     <!-- The command line needs none of these three, so it is built beside them. -->
     <module>consensus-coordination</module>
     <module>tests/coordination</module>

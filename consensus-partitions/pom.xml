@@ -32,9 +32,24 @@
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-test-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
-  <!-- The testkit depends on this module, so its tests are in tests/runtime. -->
+  <!-- The testkit depends on this module, so the tests with whole nodes are in tests/partitions. -->
   <build>
     <plugins>
       <plugin>

@@ -9,7 +9,7 @@ import io.consenso.Health;
 import io.consenso.ReadMode;
 import io.consenso.partitions.Placement;
 import io.consenso.runtime.Replica;
-import io.consenso.tests.runtime.partitions.PartitionedTest;
+import io.consenso.tests.runtime.fixture.PartitionedTest;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

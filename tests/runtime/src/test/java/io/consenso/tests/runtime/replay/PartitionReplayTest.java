@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.testkit.replay.LogReplay;
 import io.consenso.tests.runtime.fixture.EngineTest;
-import io.consenso.tests.runtime.partitions.PartitionedCluster;
+import io.consenso.tests.runtime.fixture.PartitionedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -22,7 +22,7 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.tests.fixtures.RealGroup;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import io.consenso.tests.runtime.fixture.HookedMachine;
-import io.consenso.tests.runtime.partitions.Tally;
+import io.consenso.tests.runtime.fixture.Tally;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.consenso.runtime.internal.history.Verification;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.tests.fixtures.MemoryArchiveStore.Fault;
-import io.consenso.tests.runtime.partitions.PartitionedCluster;
+import io.consenso.tests.runtime.fixture.PartitionedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

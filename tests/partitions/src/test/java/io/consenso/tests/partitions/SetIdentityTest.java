@@ -1,0 +1,192 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.partitions;
+
+import static io.consenso.tests.runtime.fixture.PartitionedCluster.n;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.client.ClientOptions;
+import io.consenso.forwarding.ForwardingTransport;
+import io.consenso.partitions.PartitionClient;
+import io.consenso.partitions.Partitions;
+import io.consenso.partitions.Placement;
+import io.consenso.partitions.internal.base.Names;
+import io.consenso.partitions.proto.Packet;
+import io.consenso.runtime.Backup;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Frame;
+import io.consenso.spi.Transport;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.internal.partitions.SimulatedPartitions;
+import io.consenso.tests.runtime.fixture.PartitionedCluster;
+import io.consenso.tests.runtime.fixture.PartitionedTest;
+import io.consenso.tests.runtime.fixture.Tally;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node follows each directory that replaces its own, but none of another system with the same name. */
+@Tag("long")
+class SetIdentityTest extends PartitionedTest {
+    private static final List<PeerId> OTHERS = List.of(n(7), n(8), n(9));
+
+    private void foundProduction() {
+        prepare(1);
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 1);
+    }
+
+    private void replaceDirectoryOn(int node) {
+        for (int holder : cluster.running()) {
+            cluster.offline(holder, storage -> storage.removeGroup(cluster.group(-1)));
+        }
+        cluster.offline(
+                node,
+                storage -> Backup.importState(InputStream.nullInputStream(), storage, cluster.group(-1), n(node)));
+    }
+
+    /** Removes the set from each reply, as a leader of 0.4 would send it. */
+    private static Transport withoutSet(Transport transport) {
+        String channel = new Names(PartitionedCluster.NAME).fromNodes();
+        return new ForwardingTransport(transport) {
+            @Override
+            public void send(String group, PeerId to, Frame frame) {
+                super.send(group, to, group.equals(channel) ? withoutSet(frame) : frame);
+            }
+        };
+    }
+
+    private static Frame withoutSet(Frame frame) {
+        try {
+            Packet.Builder packet = Packet.parseFrom(frame.toBytes().toArray()).toBuilder();
+            if (packet.hasReply()) {
+                packet.getReplyBuilder().clearSet();
+            }
+            return Frame.of(Bytes.wrap(packet.build().toByteArray()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private SimulatedPartitions otherSystem(UnaryOperator<Transport> wrapper) {
+        return new SimulatedPartitions(cluster.simulation, PartitionedCluster.NAME, new SimulatedPartitions.Program() {
+            @Override
+            public Partitions start(SimulatedNode process, Node node) throws IOException {
+                return Partitions.builder(PartitionedCluster.NAME)
+                        .partitions(cluster.count)
+                        .engine(engine())
+                        .stateMachine(partition -> new Tally())
+                        .options(ReplicaOptions.builder()
+                                .libraryVersion(4)
+                                .servesClients(true)
+                                .build())
+                        .autopilot(cluster.autopilots)
+                        .start(node, () -> SimulatedPartitions.addresses(OTHERS));
+            }
+
+            @Override
+            public Transport transport(SimulatedNode process) {
+                return wrapper.apply(process.transport());
+            }
+        });
+    }
+
+    /** Starts the system with a restored directory, whose history could replace another one. */
+    private PartitionedCluster.Caller startRestored(SimulatedPartitions other) {
+        other.offline(
+                n(7), storage -> Backup.importState(InputStream.nullInputStream(), storage, cluster.group(-1), n(7)));
+        OTHERS.forEach(other::boot);
+        cluster.until(() -> other.on(n(7)).filter(own -> own.health().isReady()).isPresent());
+        return new PartitionedCluster.Caller(cluster.node(7), other.on(n(7)).orElseThrow());
+    }
+
+    @Test
+    void aWrongListLeavesNoTraceInEitherSystem() {
+        assertWrongListIsHarmless(UnaryOperator.identity());
+    }
+
+    @Test
+    void aLeaderThatNamesNoSetIsForeignAfterTheUpgrade() {
+        assertWrongListIsHarmless(SetIdentityTest::withoutSet);
+    }
+
+    @Test
+    void aLeaderThatNamesNoSetMayRestoreTheDirectoryDuringTheUpgrade() {
+        prepare(1);
+        SimulatedPartitions system = otherSystem(SetIdentityTest::withoutSet);
+        addToAll(startRestored(system), 1);
+        OTHERS.forEach(node -> system.offline(node, storage -> storage.removeGroup(cluster.group(-1))));
+        addToAll(startRestored(system), 2);
+        cluster.until(() -> system.placement(n(8), Duration.ofMillis(300))
+                .filter(Placement::isSettled)
+                .isPresent());
+    }
+
+    private void assertWrongListIsHarmless(UnaryOperator<Transport> ofOtherSystem) {
+        foundProduction();
+        PartitionedCluster.Caller other = startRestored(otherSystem(ofOtherSystem));
+        cluster.crash(1, 2, 3);
+        cluster.want(7, 8, 9);
+        cluster.boot(1);
+        cluster.run(2_000);
+        assertThat(cluster.on(1).advice().orElse("")).contains("leads another directory");
+        CompletableFuture<Long> command = cluster.member(1).add(0);
+        cluster.run(5_000);
+        assertThat(command.exceptionally(failure -> 0L).getNow(0L)).isZero();
+
+        cluster.crash(1);
+        cluster.found(1, 2, 3);
+        addToAll(cluster.member(1), 2);
+        addToAll(other, 1);
+        assertThat(cluster.deletions()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatHasMissedTwoRestoresOnEmptyDisksReturns() {
+        foundProduction();
+        replaceDirectoryOn(4);
+        cluster.found(2, 3, 4);
+        replaceDirectoryOn(5);
+        cluster.found(3, 4, 5);
+        cluster.found(new int[] {1, 4, 5}, 1);
+        addToAll(cluster.member(1), 2);
+    }
+
+    @Test
+    void aDirectoryThatWantsOnlyEmptyNodesContinuesTheSetOfThoseThatLeave() {
+        foundProduction();
+        replaceDirectoryOn(4);
+        cluster.found(new int[] {4, 5, 6}, 1, 2, 3, 4, 5, 6);
+        addToAll(cluster.member(4), 2);
+    }
+
+    @Test
+    void aClientDoesNotSpreadItsCommandsOverTwoSystems() {
+        prepare(2);
+        cluster.found(1, 2, 3);
+        SimulatedNode process = cluster.simulation.node(PeerId.of("client"));
+        PartitionClient calls = PartitionClient.open(
+                process.transport(), PartitionedCluster.NAME, ClientOptions.defaults(), process.host());
+        PartitionedCluster.Caller client = new PartitionedCluster.Caller(process, calls);
+        cluster.await(client.add(0));
+        PartitionedCluster.Caller other = startRestored(otherSystem(UnaryOperator.identity()));
+        SimulatedPartitions.addresses(OTHERS).forEach(client.process().transport()::connect);
+        cluster.crash(1, 2, 3);
+        assertThat(cluster.await(client.add(1).exceptionally(failure -> 0L))).isZero();
+        assertThat(calls.health().problem().orElse("")).contains("other partitions");
+
+        cluster.found(1, 2, 3);
+        assertThat(cluster.await(client.add(1))).isOne();
+        assertThat(calls.health().isReady()).isTrue();
+        addToAll(other, 1);
+    }
+}

@@ -1,7 +1,0 @@
-// Copyright 2026 The Consenso Authors
-// SPDX-License-Identifier: Apache-2.0
-/** Tests of the partitions, in the simulator. */
-@NullMarked
-package io.consenso.tests.runtime.partitions;
-
-import org.jspecify.annotations.NullMarked;
