@@ -31,7 +31,6 @@
     <url>${consenso.url}</url>
   </scm>
 
-  <!-- What ./mvnw verify builds. The profile "all" adds the other examples, the lab, and the tests that need them. -->
   <modules>
     <module>bom</module>
     <module>consensus-api</module>
@@ -60,6 +59,14 @@
     <module>integrations/shedlock</module>
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot-starter</module>
+    <!-- The tests of these modules need further programs or much time; see skip.outer.tests. -->
+    <module>tests/processes</module>
+    <module>lab</module>
+    <module>examples/etcd-server</module>
+    <module>examples/spring</module>
+    <module>examples/jobs</module>
+    <module>tests/manual</module>
+    <module>tests/compatibility</module>
   </modules>
 
   <properties>
@@ -75,12 +82,16 @@
     <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU.
          Huge pages save page faults; only Linux knows that option. -->
     <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm>
-    <!-- By default, a build runs the short tests. The profiles "remaining-tests" and "named-tests" change these. -->
+    <!-- By default, a build runs the short tests. The profiles below change these. -->
     <surefire.includes>**/*Test.java,**/*Properties.java</surefire.includes>
     <excludedGroups>slow,process,long</excludedGroups>
     <consenso.seeds.percent>10</consenso.seeds.percent>
     <test.engines>first</test.engines>
-    <!-- The tests that ./mvnw verify leaves to .ci/run. The modules of the profile "all" leave it all their tests. -->
+    <!-- The outer modules are the lab, the larger examples, and the tests of the manual, of compatibility and with processes. -->
+    <skip.outer.tests>true</skip.outer.tests>
+    <!-- Ends a test that hangs. It is no assertion on speed. -->
+    <test.timeout>10 m</test.timeout>
+    <!-- The tests that ./mvnw verify leaves to .ci/run. The outer modules leave it all their tests. -->
     <remaining.tags>slow,process,engines</remaining.tags>
     <!-- -Djacoco.skip=false writes reports of the coverage to target/site/jacoco. -->
     <jacoco.skip>true</jacoco.skip>
@@ -107,8 +118,6 @@
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <pitest.version>1.30.2</pitest.version>
-    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <micrometer.version>1.17.2</micrometer.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <gson.version>2.15.0</gson.version>
@@ -505,7 +514,8 @@
         <executions>
           <execution>
             <id>flatten</id>
-            <phase>process-resources</phase>
+            <!-- It resolves the dependencies of the run time, among which the lab has jars of tests. -->
+            <phase>prepare-package</phase>
             <goals>
               <goal>flatten</goal>
             </goals>
@@ -536,12 +546,15 @@
         <configuration>
           <argLine>@{argLine} ${test.jvm} -Dio.netty.leakDetection.level=paranoid</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <!-- With -am, most modules have no such test. The profile "named-tests" checks the build as a whole. -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
-            <!-- Every build runs the same trials. lab/long-check and lab/simulate draw new seeds. -->
+            <!-- Every build runs the same trials. lab/release-check, lab/soak and lab/simulate draw new seeds. -->
             <consenso.seed.default>1</consenso.seed.default>
             <consenso.seeds.percent>${consenso.seeds.percent}</consenso.seeds.percent>
             <test.engines>${test.engines}</test.engines>
+            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -639,66 +652,67 @@
       </modules>
     </profile>
     <profile>
-      <!-- -Dall: all modules. Maven has no "or" for conditions, so the next two profiles repeat the list. -->
+      <!-- -Dall: also runs the short tests of the outer modules. -->
       <id>all</id>
       <activation>
         <property>
           <name>all</name>
         </property>
       </activation>
-      <modules>
-        <module>examples/spring</module>
-        <module>examples/jobs</module>
-        <module>examples/etcd-server</module>
-        <module>tests/manual</module>
-        <module>tests/processes</module>
-        <module>lab</module>
-        <module>tests/compatibility</module>
-      </modules>
-    </profile>
-    <profile>
-      <!-- -Dquick: for scripts and for -pl. Builds the executable jars, but none of sources, and checks no dependencies. -->
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <modules>
-        <module>examples/spring</module>
-        <module>examples/jobs</module>
-        <module>examples/etcd-server</module>
-        <module>tests/manual</module>
-        <module>tests/processes</module>
-        <module>lab</module>
-        <module>tests/compatibility</module>
-      </modules>
       <properties>
-        <enforcer.skip>true</enforcer.skip>
-        <maven.source.skip>true</maven.source.skip>
+        <skip.outer.tests>false</skip.outer.tests>
       </properties>
     </profile>
     <profile>
-      <!-- The tests that -Dtest names run whole, whatever their module and their tags. -->
+      <!-- -Pexecutables: builds the jars with all dependencies. Each module that has one continues this profile.
+           -Dquick is its name in the guides of earlier releases. -->
+      <id>executables</id>
+    </profile>
+    <profile>
+      <!-- -Dtest: selects tests by their names alone, whatever their module, tag or engine. -->
       <id>named-tests</id>
       <activation>
         <property>
           <name>test</name>
         </property>
       </activation>
-      <modules>
-        <module>examples/spring</module>
-        <module>examples/jobs</module>
-        <module>examples/etcd-server</module>
-        <module>tests/manual</module>
-        <module>tests/processes</module>
-        <module>lab</module>
-        <module>tests/compatibility</module>
-      </modules>
       <properties>
+        <skip.outer.tests>false</skip.outer.tests>
         <excludedGroups/>
-        <consenso.seeds.percent>100</consenso.seeds.percent>
         <test.engines>both</test.engines>
+        <test.timeout>12 h</test.timeout>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.1</version>
+            <executions>
+              <execution>
+                <id>require-named-tests</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>bsh-property</goal>
+                </goals>
+                <configuration>
+                  <source>source(session.getRequest().getMultiModuleProjectDirectory() + "/.mvn/require-named-tests.bsh");</source>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- -Plong: leaves out no test, seed or engine. -->
+      <id>long</id>
+      <properties>
+        <skip.outer.tests>false</skip.outer.tests>
+        <excludedGroups/>
+        <test.engines>both</test.engines>
+        <test.timeout>12 h</test.timeout>
+        <consenso.seeds.percent>100</consenso.seeds.percent>
       </properties>
     </profile>
     <profile>
@@ -806,26 +820,6 @@
           <groupId>com.uber.nullaway</groupId>
           <artifactId>nullaway</artifactId>
           <version>${nullaway.version}</version>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <!-- For lab/check mutations, which asks for the class path of PIT. -->
-      <id>pitest</id>
-      <dependencies>
-        <dependency>
-          <groupId>org.pitest</groupId>
-          <artifactId>pitest-command-line</artifactId>
-          <version>${pitest.version}</version>
-        </dependency>
-        <dependency>
-          <groupId>org.pitest</groupId>
-          <artifactId>pitest-junit5-plugin</artifactId>
-          <version>${pitest-junit5.version}</version>
-        </dependency>
-        <dependency>
-          <groupId>org.junit.platform</groupId>
-          <artifactId>junit-platform-launcher</artifactId>
         </dependency>
       </dependencies>
     </profile>

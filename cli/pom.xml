@@ -99,8 +99,8 @@
 
   <profiles>
     <profile>
-      <!-- Like the other executable jars, this one is built with -Dquick. -->
-      <id>runnable-jar</id>
+      <!-- Like the other executable jars, this one is built with -Pexecutables. -->
+      <id>executables</id>
       <activation>
         <property>
           <name>quick</name>
@@ -111,7 +111,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- The command that installs Consenso builds it too. -->
+      <!-- Released guides promise this jar after -DskipTests package, too. -->
       <id>installation</id>
       <activation>
         <property>

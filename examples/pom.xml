@@ -184,8 +184,8 @@
 
   <profiles>
     <profile>
-      <!-- Only the scripts need the jar with all dependencies. They build it with -Dquick. -->
-      <id>runnable-jar</id>
+      <!-- Only the scripts need the jar with all dependencies. They build it with -Pexecutables. -->
+      <id>executables</id>
       <activation>
         <property>
           <name>quick</name>

@@ -15,6 +15,7 @@
   <description>Simulations, planted bugs and measurements; not published</description>
 
   <properties>
+    <skipTests>${skip.outer.tests}</skipTests>
     <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -139,8 +140,8 @@
 
   <profiles>
     <profile>
-      <!-- Only the scripts need the jar with all dependencies. They build it with -Dquick. -->
-      <id>runnable-jar</id>
+      <!-- Only the scripts need the jar with all dependencies. They build it with -Pexecutables. -->
+      <id>executables</id>
       <activation>
         <property>
           <name>quick</name>

@@ -15,6 +15,7 @@
   <description>A server for the clients of etcd, such as Kubernetes; not published</description>
 
   <properties>
+    <skipTests>${skip.outer.tests}</skipTests>
     <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -106,11 +107,6 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
-      <artifactId>consensus-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.consenso</groupId>
       <artifactId>consensus-test-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
@@ -177,8 +173,8 @@
 
   <profiles>
     <profile>
-      <!-- Only the script needs the jar with all dependencies. It builds it with -Dquick. -->
-      <id>etcd-jar</id>
+      <!-- Only the script needs the jar with all dependencies. It builds it with -Pexecutables. -->
+      <id>executables</id>
       <activation>
         <property>
           <name>quick</name>

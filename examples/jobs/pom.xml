@@ -16,6 +16,7 @@
   <description>A job queue with a REST API, an outbox and an event stream; not published</description>
 
   <properties>
+    <skipTests>${skip.outer.tests}</skipTests>
     <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -88,8 +89,8 @@
 
   <profiles>
     <profile>
-      <!-- Like the other examples, it gets a jar with all dependencies only with -Dquick. -->
-      <id>runnable-jar</id>
+      <!-- Like the other examples, it gets a jar with all dependencies only with -Pexecutables. -->
+      <id>executables</id>
       <activation>
         <property>
           <name>quick</name>

@@ -16,6 +16,7 @@
   <description>A service with a scheduled job, a lock and a replicated state; not published</description>
 
   <properties>
+    <skipTests>${skip.outer.tests}</skipTests>
     <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -97,8 +98,8 @@
 
   <profiles>
     <profile>
-      <!-- Like the other examples, it gets a jar with all dependencies only with -Dquick. -->
-      <id>runnable-jar</id>
+      <!-- Like the other examples, it gets a jar with all dependencies only with -Pexecutables. -->
+      <id>executables</id>
       <activation>
         <property>
           <name>quick</name>

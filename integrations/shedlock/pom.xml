@@ -116,7 +116,7 @@
 
   <profiles>
     <profile>
-      <!-- -Dquick -Doldest-shedlock: runs the classes and the tests of the last build on ShedLock 6. -->
+      <!-- -Doldest-shedlock: runs the classes and the tests of the last build on ShedLock 6. -->
       <id>oldest-shedlock</id>
       <activation>
         <property>

@@ -239,7 +239,7 @@
 
   <profiles>
     <profile>
-      <!-- -Dquick -Dnewest-boot: runs the classes and the tests of the last build on the newest Boot. -->
+      <!-- -Dnewest-boot: runs the classes and the tests of the last build on the newest Boot. -->
       <id>newest-boot</id>
       <activation>
         <property>

@@ -103,7 +103,7 @@
 
   <profiles>
     <profile>
-      <!-- -Dquick -Dnewest-boot: runs the classes and the tests of the last build on Spring Integration 7. -->
+      <!-- -Dnewest-boot: runs the classes and the tests of the last build on Spring Integration 7. -->
       <id>newest-boot</id>
       <activation>
         <property>

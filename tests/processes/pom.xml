@@ -16,6 +16,7 @@
   <description>Scenarios with real processes, sockets and disks, which lab/smoke runs; not published</description>
 
   <properties>
+    <skipTests>${skip.outer.tests}</skipTests>
     <remaining.tags>!long</remaining.tags>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>

@@ -17,17 +17,15 @@ class CheckSelectionTest {
     private static final Path ROOT = Path.of("..");
 
     @Test
-    void theProfilesAddTheSameModules() throws IOException {
-        assertThat(modulesOfProfile("all"))
-                .contains("lab")
-                .isEqualTo(modulesOfProfile("quick"))
-                .isEqualTo(modulesOfProfile("named-tests"));
+    void eachModuleIsListedOnce() throws IOException {
+        assertThat(modules()).contains("lab").doesNotHaveDuplicates();
     }
 
     @Test
     void aModuleThatVerifyLeavesOutRunsItsShortTestsAmongTheRemainingOnes() throws IOException {
-        for (String module : modulesOfProfile("all")) {
-            assertThat(ROOT.resolve(module).resolve("pom.xml")).content().contains("<remaining.tags>!long<");
+        for (String module : modules()) {
+            String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
+            assertThat(pom.contains("<remaining.tags>!long<")).as(module).isEqualTo(pom.contains("<skipTests>"));
         }
     }
 
@@ -84,11 +82,10 @@ class CheckSelectionTest {
         return output;
     }
 
-    private static List<String> modulesOfProfile(String id) throws IOException {
+    private static List<String> modules() throws IOException {
         String pom = Files.readString(ROOT.resolve("pom.xml"));
-        int start = pom.indexOf("<id>" + id + "</id>", pom.indexOf("<profiles>"));
         return Pattern.compile("<module>(.*)</module>")
-                .matcher(pom.substring(start, pom.indexOf("</profile>", start)))
+                .matcher(pom)
                 .results()
                 .map(module -> module.group(1))
                 .toList();
