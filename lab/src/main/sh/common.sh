@@ -1,6 +1,8 @@
 # The variables and functions that the scripts of the lab and of .ci share. Source this file.
 scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=${scripts%/lab/src/main/sh}
+# What must survive mvn clean: the released builds, and the results of the release check and the soak.
+cache=$root/lab/.cache
 
 # Prints the comment at the top of the running script.
 describe() {
@@ -42,6 +44,24 @@ run_maven() {
 # property NAME: prints a version from the root POM.
 property() {
   sed -n "s:.*<$1>\([0-9].*\)</$1>.*:\1:p" "$root/pom.xml" | head -n 1
+}
+
+# Prints the numbers of the releases, the oldest first.
+releases() {
+  awk '/^[0-9]/ { print $1 }' "$root/tests/compatibility/releases.txt"
+}
+
+# commit_of RELEASE: prints the whole commit of a release, given its number or the beginning of that commit.
+commit_of() {
+  local number commit
+  while read -r number commit; do
+    if [[ $1 == "$number" || $1 == "$number.0" || (${#1} -ge 7 && $commit == "$1"*) ]]; then
+      echo "$commit"
+      return
+    fi
+  done < <(grep '^[0-9]' "$root/tests/compatibility/releases.txt")
+  echo "'$1' is not one of the releases: $(releases | xargs)" >&2
+  return 2
 }
 
 # copy_block DOCUMENT NAME PROJECT: writes the code block that follows the comment <!-- NAME --> to PROJECT/NAME.

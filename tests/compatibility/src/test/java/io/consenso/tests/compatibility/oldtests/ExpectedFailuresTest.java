@@ -78,8 +78,8 @@ class ExpectedFailuresTest {
 
     @Test
     void knowsTheReleasesThatCanBeBuilt() throws IOException {
-        assertThat(Pattern.compile("(\\d+\\.\\d+)=\\p{XDigit}{40}")
-                        .matcher(Files.readString(Path.of("../../lab/old-build")))
+        assertThat(Pattern.compile("(\\d+\\.\\d+) \\p{XDigit}{40}")
+                        .matcher(Files.readString(Path.of("releases.txt")))
                         .results()
                         .map(release -> release.group(1)))
                 .containsExactlyElementsOf(ExpectedFailures.RELEASES);

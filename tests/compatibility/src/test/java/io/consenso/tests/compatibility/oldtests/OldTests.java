@@ -86,8 +86,7 @@ public final class OldTests {
     }
 
     private Set<String> releasedTypes() throws IOException {
-        String commit = old.root().getFileName().toString().substring(0, 8);
-        Path lists = today.root().resolve("tests/compatibility/src/test/resources/released/" + commit + "/api");
+        Path lists = today.root().resolve("tests/compatibility/src/test/resources/released/" + release + "/api");
         Set<String> types = new HashSet<>();
         for (Path list : Build.filesIn(lists, ".txt")) {
             types.addAll(Files.readAllLines(list));
