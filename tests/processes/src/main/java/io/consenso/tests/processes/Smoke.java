@@ -141,12 +141,15 @@ public final class Smoke implements Callable<Integer> {
                         .toList();
     }
 
+    /** Returns the names of all scenarios. */
+    public static List<String> names() {
+        return new Smoke().scenarios().stream().map(Scenario::name).toList();
+    }
+
     /** The first argument is the script that starts a node. The others are those of the command line. */
     public static void main(String[] args) {
-        Smoke smoke = new Smoke();
-        CommandLine line = new CommandLine(smoke);
-        String names =
-                smoke.scenarios().stream().map(each -> "%n  " + each.name()).collect(Collectors.joining());
+        CommandLine line = new CommandLine(new Smoke());
+        String names = names().stream().map(name -> "%n  " + name).collect(Collectors.joining());
         line.getCommandSpec().usageMessage().footer("%nScenarios:" + names);
         line.setParameterExceptionHandler((e, arguments) -> complain(e));
         line.setExecutionExceptionHandler((e, command, parsed) -> {

@@ -66,7 +66,16 @@ final class QueueNodes extends ProcessCluster<BootProcess> {
             return Path.of(given);
         }
         Process maven = new ProcessBuilder(
-                        "./mvnw", "-B", "-q", "-Dquick", "-DskipTests", "-pl", "examples/jobs", "-am", "package")
+                        "./mvnw",
+                        "-B",
+                        "-q",
+                        "-Pexecutables",
+                        "-Dcli.shade.skip",
+                        "-DskipTests",
+                        "-pl",
+                        "examples/jobs",
+                        "-am",
+                        "package")
                 .directory(root.toFile())
                 .inheritIO()
                 .start();

@@ -43,7 +43,7 @@ public final class UpgradeScenario implements Scenario {
 
     @Override
     public String name() {
-        return "upgrade from " + release;
+        return "upgrade from " + release + " with one group";
     }
 
     @Override

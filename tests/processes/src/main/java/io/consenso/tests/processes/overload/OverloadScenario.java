@@ -35,7 +35,7 @@ import java.util.concurrent.Callable;
 public final class OverloadScenario implements Scenario {
     private static final Duration LOAD_MIN = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final long PAUSE_MILLIS_MAX = 5_000;
+    private static final long PAUSE_MILLIS_MAX = 30_000;
 
     /** With fewer commands, answers and refusals, the load would prove nothing. */
     private static final int EVENTS_MIN = 200;

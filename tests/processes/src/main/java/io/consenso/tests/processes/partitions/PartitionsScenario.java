@@ -11,20 +11,19 @@ import io.consenso.tests.processes.cluster.ProcessCluster;
 import io.consenso.tests.processes.cluster.Scenario;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * Scales 64 partitions from three processes to six and back, under load. No command may fail or wait longer than a second, and
+ * Scales 64 partitions from three processes to six and back, under load. No command may fail or time out, and
  * the nodes must end with equal shares. Then a zone is killed, and all partitions must serve. Each key must be linearizable.
+ * The waits are only printed; {@code PartitionMovesTest} bounds them in simulated time.
  */
 public final class PartitionsScenario implements Scenario {
     private static final List<String> THREE = ProcessCluster.FOUNDERS;
     private static final List<String> SIX = List.of("a", "b", "c", "d", "e", "f");
-    private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
     @Override
     public String name() {
@@ -45,7 +44,7 @@ public final class PartitionsScenario implements Scenario {
             steps.add(endStep("without that zone", load));
 
             stopAndAudit(load);
-            steps.forEach(PartitionsScenario::requireSmooth);
+            steps.forEach(PartitionsScenario::requireNoFailure);
         }
     }
 
@@ -86,9 +85,9 @@ public final class PartitionsScenario implements Scenario {
         return tally;
     }
 
-    private static void requireSmooth(CountingLoad.Tally step) {
-        if (!step.failures().isEmpty() || step.longest().compareTo(WAIT_MAX) > 0) {
-            throw new AssertionError("a command has failed, or has waited longer than a second: " + step);
+    static void requireNoFailure(CountingLoad.Tally step) {
+        if (!step.failures().isEmpty()) {
+            throw new AssertionError("a command has failed: " + step);
         }
     }
 

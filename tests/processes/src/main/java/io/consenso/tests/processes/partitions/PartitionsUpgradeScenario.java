@@ -4,6 +4,7 @@ package io.consenso.tests.processes.partitions;
 
 import static io.consenso.tests.processes.cluster.ProcessCluster.FOUNDERS;
 import static io.consenso.tests.processes.partitions.PartitionsScenario.endStep;
+import static io.consenso.tests.processes.partitions.PartitionsScenario.requireNoFailure;
 
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.ReplicaOptions;
@@ -50,19 +51,13 @@ public final class PartitionsUpgradeScenario implements Scenario {
                         id, "library_version:" + ReplicaOptions.defaults().libraryVersion());
             }
             requireNoFailure(endStep("the version rises", load));
-            PartitionsScenario.growAndShrink(nodes, load).forEach(PartitionsUpgradeScenario::requireNoFailure);
+            PartitionsScenario.growAndShrink(nodes, load).forEach(PartitionsScenario::requireNoFailure);
             // A lost command shows only in a later answer for its key.
             requireNoFailure(endStep("3 nodes again", load));
             PartitionsScenario.stopAndAudit(load);
             if (!load.takeFailures().isEmpty()) {
                 throw new AssertionError("a command has failed after the last step");
             }
-        }
-    }
-
-    private static void requireNoFailure(CountingLoad.Tally step) {
-        if (!step.failures().isEmpty()) {
-            throw new AssertionError("a command has failed: " + step);
         }
     }
 }

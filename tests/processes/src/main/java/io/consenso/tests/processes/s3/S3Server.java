@@ -89,7 +89,8 @@ public final class S3Server extends ProcessCluster<LocalProcess> {
     @Override
     public void start() throws IOException, InterruptedException {
         if (!isInstalled()) {
-            throw new IOException("needs weed of SeaweedFS, which lab/src/main/sh/install-programs installs");
+            throw new IOException(
+                    "needs weed of SeaweedFS on the path; lab/src/main/sh/install-programs weed puts it into lab/target/tools/bin");
         }
         PROPERTIES.forEach(System::setProperty);
         Files.createDirectories(path("weed"));
