@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares the public API of the published modules with the lists of the released builds. Never edit a list. This
  * command writes the lists of a new release from its jars:
  *
- * <pre>./mvnw -Dquick -pl tests/compatibility -am package -Dtest=ReleasedApiTest -Dconsenso.api.release=NUMBER</pre>
+ * <pre>./mvnw -pl tests/compatibility -am package -Dtest=ReleasedApiTest -Dconsenso.api.release=NUMBER</pre>
  *
  * With {@code -Dconsenso.api.build=DIRECTORY} it takes the jars of another checkout.
  */

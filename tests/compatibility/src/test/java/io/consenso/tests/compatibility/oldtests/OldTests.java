@@ -14,7 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -24,6 +30,10 @@ import java.util.stream.Stream;
 /** Runs the tests of a release that use only public API against today's jars. {@code lab/check old-tests} starts it. */
 public final class OldTests {
     private static final int MINUTES_MAX = 15;
+    private static final int JVMS = 2;
+
+    /** A suite with more classes or methods is divided among the JVMs. */
+    private static final int UNDIVIDED_MAX = 200;
 
     /** Today's version of this module has all its tests. */
     private static final String GUARDS = "tests/compatibility";
@@ -41,19 +51,19 @@ public final class OldTests {
     private final Build old = new Build(Path.of(System.getProperty("old")));
     private final Build today = new Build(Path.of(System.getProperty("today")));
     private final Path work = Path.of(System.getProperty("work"));
-    private final String only = System.getProperty("only");
-    private final Predicate<String> isWanted = Pattern.compile(only).asPredicate();
-    private final Set<String> passed = new TreeSet<>();
-    private final Set<String> skipped = new TreeSet<>();
-    private final Map<String, String> failures = new TreeMap<>();
+    private final Predicate<String> isWanted =
+            Pattern.compile(System.getProperty("only")).asPredicate();
+    private final Set<String> passed = new ConcurrentSkipListSet<>();
+    private final Set<String> skipped = new ConcurrentSkipListSet<>();
+    private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
     private OldTests() {}
 
-    public static void main(String[] args) throws IOException, InterruptedException {
+    public static void main(String[] args) throws IOException, InterruptedException, ExecutionException {
         System.exit(new OldTests().check(Integer.getInteger("passedMin")) ? 0 : 1);
     }
 
-    private boolean check(int passedMin) throws IOException, InterruptedException {
+    private boolean check(int passedMin) throws IOException, InterruptedException, ExecutionException {
         ExpectedFailures expected = ExpectedFailures.parse(
                 Files.readAllLines(today.root().resolve("tests/compatibility/old-tests-expected.txt")), release);
         Set<String> api = releasedTypes();
@@ -69,13 +79,11 @@ public final class OldTests {
             }
         }
         Files.write(work.resolve("left-out.txt"), leftOut.values());
-        for (Map.Entry<Suite, List<String>> suite : selected.entrySet()) {
-            run(suite.getKey(), suite.getValue(), expected.hanging());
-        }
+        runAll(selected, expected.hanging());
         passed.removeAll(failures.keySet());
         List<String> differences = new ArrayList<>(expected.differences(
                 passed, failures, test -> !skipped.contains(test) && isWanted.test(test.replaceAll("[#$].*", ""))));
-        if (passed.size() < (only.isEmpty() ? passedMin : 1)) {
+        if (passed.size() < passedMin) {
             differences.add("only " + passed.size() + " tests passed, but the release has " + passedMin + " or more");
         }
         differences.forEach(line -> System.out.println("  " + release + " " + line));
@@ -132,17 +140,42 @@ public final class OldTests {
         return name.replace('/', '.').replaceFirst("^io\\.consenso\\.", "");
     }
 
-    private void run(Suite suite, List<String> tests, Set<String> hanging) throws IOException, InterruptedException {
-        if (tests.isEmpty()) {
-            return;
+    private void runAll(Map<Suite, List<String>> selected, Set<String> hanging)
+            throws InterruptedException, ExecutionException {
+        List<Callable<String>> runs = new ArrayList<>();
+        selected.forEach((suite, tests) -> divide(suite.name(), tests)
+                .forEach((name, part) -> runs.add(() -> {
+                    run(suite, name, part, hanging);
+                    return name;
+                })));
+        ExecutorService jvms = Executors.newFixedThreadPool(JVMS);
+        try {
+            for (Future<String> run : jvms.invokeAll(runs)) {
+                run.get();
+            }
+        } finally {
+            jvms.shutdown();
         }
-        System.out.println(release + " " + suite.name() + ": " + tests.size() + " classes or methods");
+    }
+
+    /** Returns the parts of a suite by their names. The methods of one class stay together. */
+    private static Map<String, List<String>> divide(String suite, List<String> tests) {
+        return tests.stream()
+                .collect(Collectors.groupingBy(test -> tests.size() <= UNDIVIDED_MAX
+                        ? suite
+                        : suite + "-" + Math.floorMod(test.replaceAll("#.*", "").hashCode(), JVMS)));
+    }
+
+    private void run(Suite suite, String name, List<String> tests, Set<String> hanging)
+            throws IOException, InterruptedException {
+        System.out.println(release + " " + name + ": " + tests.size() + " classes or methods");
         List<Path> classPath = new ArrayList<>(suite.classPath(today, System.getProperty("version")));
-        List<String> runnable = new ArrayList<>(release.equals("0.1") ? recompile(suite, tests, classPath) : tests);
+        List<String> runnable =
+                new ArrayList<>(release.equals("0.1") ? recompile(suite, name, tests, classPath) : tests);
         hanging.forEach(test -> runnable.add("!io.consenso." + test));
         classPath.add(internalClassesOf(suite));
-        Path results = Files.createFile(work.resolve(suite.name() + ".results"));
-        Process jvm = start(suite, classPath, results, runnable);
+        Path results = Files.createFile(work.resolve(name + ".results"));
+        Process jvm = start(suite, name, classPath, results, runnable);
         if (!jvm.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
             jvm.descendants().forEach(ProcessHandle::destroyForcibly);
             jvm.destroyForcibly().waitFor();
@@ -150,7 +183,7 @@ public final class OldTests {
         List<String> lines = Files.readAllLines(results);
         String last = lines.isEmpty() ? "its start" : lines.get(lines.size() - 1);
         if (!last.equals("END")) {
-            failures.put(suite.name(), "its JVM ended with " + jvm.exitValue() + " or hung, in " + last);
+            failures.put(name, "its JVM ended with " + jvm.exitValue() + " or hung, in " + last);
         }
         for (String line : lines) {
             String[] words = line.split(" ", 4);
@@ -165,8 +198,9 @@ public final class OldTests {
     }
 
     /** Returns the tests that compile, and adds their classes to the class path, in front of the old ones. */
-    private List<String> recompile(Suite suite, List<String> tests, List<Path> classPath) throws IOException {
-        Path classes = work.resolve(suite.name());
+    private List<String> recompile(Suite suite, String name, List<String> tests, List<Path> classPath)
+            throws IOException {
+        Path classes = work.resolve(name);
         List<Path> jars = classPath.stream().filter(Files::isRegularFile).toList();
         List<String> compiled = new ArrayList<>();
         try (Recompilation sources = new Recompilation(suite.keptSources(), jars, classes)) {
@@ -179,7 +213,8 @@ public final class OldTests {
         return compiled;
     }
 
-    private Process start(Suite suite, List<Path> classPath, Path results, List<String> tests) throws IOException {
+    private Process start(Suite suite, String name, List<Path> classPath, Path results, List<String> tests)
+            throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(JVM);
@@ -202,7 +237,7 @@ public final class OldTests {
         return new ProcessBuilder(command)
                 .directory(old.root().resolve(suite.module()).toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(work.resolve(suite.name() + ".log").toFile())
+                .redirectOutput(work.resolve(name + ".log").toFile())
                 .start();
     }
 }
