@@ -3,6 +3,8 @@ scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=${scripts%/lab/src/main/sh}
 # What must survive mvn clean: the released builds, and the results of the release check and the soak.
 cache=$root/lab/.cache
+# install-programs fills this directory.
+[[ :$PATH: == *":$root/lab/target/tools/bin:"* ]] || export PATH=$PATH:$root/lab/target/tools/bin
 
 # Prints the comment at the top of the running script.
 describe() {
@@ -113,9 +115,11 @@ supported() {
 }
 
 # from_conda NAME=VERSION: installs a package of conda-forge into lab/target/tools, once, and prints its directory.
+# With may_install=false, it fails if the package is missing.
 from_conda() {
   local prefix=$root/lab/target/tools/${1/=/-}
   if [[ ! -f $prefix/installed ]]; then
+    ${may_install:-true} || return 1
     command -v micromamba >/dev/null || { echo "needs $1; install it, or micromamba" >&2; return 1; }
     rm -rf "$prefix"
     micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$1" </dev/null >&2 || return 1

@@ -30,7 +30,7 @@
  * report.
  *
  * <p>With {@code reference=0.3}, the run fails if a request takes 25 % more CPU time or allocates 10 % more than in
- * that build. {@code lab/long-check costs} does this for writes and the last release.
+ * that build. {@code lab/release-check costs} does this for writes and the last release.
  *
  * <p>The CPU times of the report leave out the JIT compilers. If these used much time, the warm-up was too short. With
  * one write in flight, three replicas that sync cause at least three disk flushes per write: Apache Ratis causes 6.1,
