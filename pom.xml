@@ -570,6 +570,8 @@
         <executions>
           <execution>
             <id>prepare</id>
+            <!-- Like the flatten plugin, it needs the jars of tests. -->
+            <phase>process-test-classes</phase>
             <goals>
               <goal>prepare-agent</goal>
             </goals>
