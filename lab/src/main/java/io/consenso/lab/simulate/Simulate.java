@@ -149,6 +149,13 @@ public final class Simulate implements Callable<Integer> {
             description = "Runs this command once for each line of options in the file; # starts a comment.")
     private Path replay;
 
+    @Option(
+            names = "--expect",
+            split = ",",
+            paramLabel = "EFFECT",
+            description = "Fails unless these kinds of faults, effects of the report, or 'lost frames' occur.")
+    private List<String> expected = List.of();
+
     @SuppressWarnings("unused") // main looks for it
     @Option(
             names = COVERAGE,
@@ -224,18 +231,25 @@ public final class Simulate implements Callable<Integer> {
         long cpuBefore = cpuNanos();
         Campaign.Outcome outcome = campaign.run();
         TrialReport report = outcome.report();
+        long unmet = 0;
         for (int i = 0; i < subjects.size(); i++) {
-            System.out.println(
-                    subjects.get(i).name() + ": " + outcome.reports().get(i).summary());
+            TrialReport own = outcome.reports().get(i);
+            System.out.println(subjects.get(i).name() + ": " + own.summary());
+            unmet += new Expectation(expected).check(own) ? 0 : own.runs();
         }
         printSpeed(report.runs(), cpuBefore);
         // Other tools parse this line.
         System.out.printf(
-                "%d passed, %d failed%n", report.runs(), outcome.failures().size());
-        return outcome.failures().isEmpty() && report.runs() > 0 ? 0 : 1;
+                "%d passed, %d failed%n",
+                report.runs() - unmet, outcome.failures().size() + unmet);
+        return outcome.failures().isEmpty() && unmet == 0 && report.runs() > 0 ? 0 : 1;
     }
 
     private int simulateRecipes() {
+        if (!expected.isEmpty()) {
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this), "--recipes reports no effects for --expect");
+        }
         long first = seed == null ? ThreadLocalRandom.current().nextLong(FRESH_MAX) : seed;
         System.out.println("first seed: " + first + "; parallel runs: " + threads);
         stopAtCtrlC();

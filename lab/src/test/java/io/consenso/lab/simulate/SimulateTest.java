@@ -5,8 +5,11 @@ package io.consenso.lab.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,6 +65,22 @@ class SimulateTest {
     void aSearchRunsItsMinimumAfterTheTimeIsUp() {
         assertThat(run(0, "--engine=both", "--seed=8", "--seeds=2", "--minutes=0", "--faulty-seconds=1"))
                 .endsWith("4 passed, 0 failed");
+    }
+
+    @Test
+    void eachRegressionSeedExpectsAnEffect() throws IOException {
+        assertThat(Files.readAllLines(Path.of("src/test/resources/regression-seeds.txt")))
+                .filteredOn(line -> !Simulate.words(line).isEmpty())
+                .isNotEmpty()
+                .allMatch(line -> line.contains(" --expect="));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRunWithoutItsExpectedEffectFails() {
+        String schedule = "--schedule=0.5s crash n1 0.1s";
+        run(0, "--seed=8", "--faulty-seconds=1", schedule, "--expect=crash,requests of reads");
+        run(1, "--seed=8", "--faulty-seconds=1", schedule, "--expect=crash,nodes with an empty disk");
     }
 
     @Test
