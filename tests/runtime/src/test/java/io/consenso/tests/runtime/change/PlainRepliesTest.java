@@ -12,6 +12,7 @@ import io.consenso.ReadMode;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -182,8 +183,10 @@ class PlainRepliesTest extends ReplicaTest {
         CompletableFuture<?> snapshot = cluster.checkpoint(peer);
         run(3_000);
 
-        // An engine that stores no commit index applies nothing without a quorum.
-        assumeTrue(texts(peer).contains("a"));
+        // Raft stores no commit index, so it applies nothing without a quorum.
+        boolean replays = protocol == Protocol.PAXOS;
+        assertThat(texts(peer).contains("a")).isEqualTo(replays);
+        assumeTrue(replays);
         assertThat(answer.isDone() && !answer.isCompletedExceptionally()).isEqualTo(!rejects);
         assertThat(rejects && snapshot.isDone() && !snapshot.isCompletedExceptionally())
                 .isFalse();
