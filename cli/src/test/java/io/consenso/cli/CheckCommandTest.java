@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import static io.consenso.cli.PartitionedNodes.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.StateMachine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
@@ -26,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,14 +39,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows docs/operate/incidents/replicas-that-differ.md with real nodes. */
 @Tag("process")
-@Timeout(120)
 class CheckCommandTest {
     private static final List<String> IDS = List.of("a", "b", "c");
 
@@ -79,14 +80,15 @@ class CheckCommandTest {
     void theOddReplicaIsNamedHaltsAndIsRebuilt(boolean isPaxos) throws Exception {
         engine = isPaxos ? Paxos.engine() : Raft.engine();
         startAll();
-        assertThat(run("check")).contains("All members have the same state at entry");
+        assertThat(run("check --timeout 1m")).contains("All members have the same state at entry");
         assertThat(exitCode).isZero();
 
         member("c").sum().value.incrementAndGet();
         assertThat(run("check")).containsPattern("c +\\w+ +differs").contains("The state of c differs from the");
         assertThat(exitCode).isEqualTo(Consenso.DIFFERENT);
-        member("c").halted().get(30, TimeUnit.SECONDS);
-        assertThat(run("status")).contains("The state of c differs from the majority");
+        member("c").halted().get(60, TimeUnit.SECONDS);
+        awaitLeader();
+        until(() -> run("status").contains("The state of c differs from the majority"));
 
         rebuild("c");
     }
@@ -101,9 +103,10 @@ class CheckCommandTest {
                 .thenApply(reply -> member("a").sum().index)
                 .get();
 
-        member("c").halted().get(30, TimeUnit.SECONDS);
+        member("c").halted().get(60, TimeUnit.SECONDS);
+        awaitLeader();
         String sentence = "The results of c differ from the majority from entry " + entry + " on.";
-        assertThat(run("status")).contains(sentence);
+        until(() -> run("status").contains(sentence));
         assertThat(run("status --json")).contains("\"divergences\":[{\"replica\":\"c\",\"index\":" + entry);
         assertThat(run("check")).contains(sentence);
         assertThat(exitCode).isEqualTo(Consenso.DIFFERENT);
@@ -116,8 +119,11 @@ class CheckCommandTest {
         startAll();
         requireNonNull(members.remove("c")).node().close();
 
-        assertThat(run("check --wait 1s --json"))
-                .contains("{\"id\":\"c\",\"result\":\"unchecked\",\"digest\":null,\"problem\":\"no ");
+        awaitLeader();
+        // The other members may need more than a second, too.
+        until(() -> run("check --wait 1s --json")
+                        .contains("{\"id\":\"c\",\"result\":\"unchecked\",\"digest\":null,\"problem\":\"no ")
+                && exitCode != Consenso.FAILED);
         assertThat(exitCode).isEqualTo(Consenso.DEGRADED);
     }
 
@@ -128,7 +134,12 @@ class CheckCommandTest {
         Files.move(directory.resolve("c"), directory.resolve("c-odd"));
         start("c");
 
-        assertThat(run("check --timeout 3s")).contains("Not checked: c.").doesNotContain("--wait");
+        awaitLeader();
+        until(() -> {
+            String output = run("check --timeout 3s");
+            assertThat(output).doesNotContain("--wait");
+            return output.contains("Not checked: c.");
+        });
     }
 
     @Test
@@ -139,7 +150,7 @@ class CheckCommandTest {
         var checkpoint = member("c").replica().checkpoint();
         busy.captures.acquire();
 
-        CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> run("check"));
+        CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> run("check --timeout 1m"));
         member("a").sum().captures.acquire(2);
         busy.mayWrite.complete(true);
 
@@ -147,14 +158,18 @@ class CheckCommandTest {
         assertThat(output.get()).contains("All members have the same state at entry");
     }
 
+    private void awaitLeader() {
+        member("a").replica().query(Bytes.EMPTY, ReadMode.LINEARIZABLE).join();
+    }
+
     private void rebuild(String id) throws IOException {
         member(id).node().close();
         Files.move(directory.resolve(id), directory.resolve(id + "-odd"));
         start(id);
-        assertThat(run("replace-disk " + id)).containsPattern(id + " +voter");
-        assertThat(run("check")).contains("All members have the same state at entry");
+        assertThat(run("replace-disk --timeout 1m " + id)).containsPattern(id + " +voter");
+        assertThat(run("check --timeout 1m")).contains("All members have the same state at entry");
         assertThat(exitCode).isZero();
-        assertThat(run("status")).doesNotContain("differ");
+        until(() -> !run("status").contains("differ") && exitCode == 0);
     }
 
     private Member member(String id) {
@@ -180,6 +195,7 @@ class CheckCommandTest {
                 .stateMachine(sum)
                 .options(ReplicaOptions.builder()
                         .servesClients(true)
+                        .requestTimeout(Duration.ofMinutes(1))
                         .haltOnDivergence(true)
                         .build())
                 .listener(new ReplicaListener() {

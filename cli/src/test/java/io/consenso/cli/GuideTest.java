@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -108,7 +109,10 @@ class GuideTest {
                 .join()
                 .engine(engine)
                 .stateMachine(new LastValue())
-                .options(ReplicaOptions.builder().servesClients(true).build())
+                .options(ReplicaOptions.builder()
+                        .servesClients(true)
+                        .requestTimeout(Duration.ofMinutes(1))
+                        .build())
                 .start()
                 .advise(Optional.of("start b"));
         group = "";
@@ -215,7 +219,10 @@ class GuideTest {
         return node.replica("kv")
                 .engine(engine)
                 .stateMachine(new LastValue())
-                .options(ReplicaOptions.builder().servesClients(true).build());
+                .options(ReplicaOptions.builder()
+                        .servesClients(true)
+                        .requestTimeout(Duration.ofMinutes(1))
+                        .build());
     }
 
     private static final class LastValue implements StateMachine {

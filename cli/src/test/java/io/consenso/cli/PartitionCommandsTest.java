@@ -42,7 +42,8 @@ class PartitionCommandsTest {
     void oneBackupAndOneRestoreSurviveTheLossOfAllDisks() throws IOException {
         nodes.found("a", "b", "c");
         nodes.writeValues("a");
-        assertThat(nodes.run(0, "backup DIR/all @b")).isEqualTo("DIR/all has all 4 partitions of orders\n");
+        assertThat(nodes.run(0, "backup DIR/all --timeout=1m @b"))
+                .isEqualTo("DIR/all has all 4 partitions of orders\n");
         assertThat(nodes.run(0, "verify-backup DIR/all")).isEqualTo("orders: no damage; all 4 partitions\n");
         nodes.wipe("a", "b", "c");
         assertThat(nodes.run(0, "restore DIR/all --id b --data DIR/b"))
@@ -133,26 +134,29 @@ class PartitionCommandsTest {
     void statusShowsThePauseTheSizesAndAKey() throws IOException {
         String group = nodes.found("a", "b", "c").partitionOf("123456789").group();
         nodes.writeValues("a");
-        nodes.run(0, "snapshot a @a");
+        nodes.run(0, "snapshot a --timeout=1m @a");
 
-        assertThat(nodes.run(0, "pause-moves @b")).startsWith("moves are paused");
-        assertThat(nodes.await(0, "status --key 123456789 @a", "Size of the state"))
-                .contains(
-                        "moves are paused",
-                        "Disk of c: ",
-                        "iB free",
-                        "if the application calls of(key)",
-                        "The key '123456789' belongs to " + group + ", on a");
-        assertThat(nodes.placement().nodes().get(0).sizeBytes()).isPositive();
+        assertThat(nodes.run(0, "pause-moves --timeout=1m @b")).startsWith("moves are paused");
+        nodes.await(
+                0,
+                "status --key 123456789 @a",
+                "Size of the state",
+                "moves are paused",
+                "Disk of c: ",
+                "iB free",
+                "if the application calls of(key)",
+                "The key '123456789' belongs to " + group + ", on a");
+        PartitionedNodes.until(() -> nodes.placement().nodes().get(0).sizeBytes() > 0);
         assertThat(nodes.run(2, "resume-moves @a --group " + group)).contains("names one group");
         assertThat(nodes.run(2, "status --key k @a --group " + group)).contains("--key needs partitions");
-        nodes.run(0, "resume-moves @c");
-        assertThat(nodes.run("status --json --key 123456789 @a"))
-                .contains(
-                        "\"movesPaused\":false",
-                        "\"freeBytes\":",
-                        "\"missingCopies\":0",
-                        "\"key\":\"123456789\",\"partition\":3");
+        nodes.run(0, "resume-moves --timeout=1m @c");
+        nodes.await(
+                0,
+                "status --json --key 123456789 @a",
+                "\"movesPaused\":false",
+                "\"freeBytes\":",
+                "\"missingCopies\":0",
+                "\"key\":\"123456789\",\"partition\":3");
     }
 
     @Test
@@ -166,7 +170,7 @@ class PartitionCommandsTest {
         nodes.found("a", "b", "c");
 
         for (String id : List.of("a", "b", "c")) {
-            assertThat(nodes.run(1, "pause-moves @" + id)).contains("no certificate of an administrator");
+            assertThat(nodes.run(1, "pause-moves --timeout=1m @" + id)).contains("no certificate of an administrator");
         }
         assertThat(nodes.placement().areMovesPaused()).isFalse();
         assertThat(nodes.on("a").pauseMoves().join().areMovesPaused()).isTrue();

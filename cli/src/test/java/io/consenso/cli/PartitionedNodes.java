@@ -234,13 +234,13 @@ final class PartitionedNodes implements AutoCloseable {
         return output;
     }
 
-    /** Repeats the command until it has this exit code and prints this text. */
-    String await(int expectedCode, String line, String part) {
+    /** Repeats the command until it has this exit code and prints all these texts. */
+    String await(int expectedCode, String line, String... parts) {
         List<String> outputs = new ArrayList<>();
         try {
             until(() -> {
                 outputs.add(0, run(line));
-                return exitCode == expectedCode && outputs.get(0).contains(part);
+                return exitCode == expectedCode && Stream.of(parts).allMatch(outputs.get(0)::contains);
             });
         } catch (AssertionError e) {
             throw new AssertionError(line + ": " + exitCode + "\n" + outputs.get(0), e);

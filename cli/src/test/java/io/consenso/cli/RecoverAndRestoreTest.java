@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -136,7 +137,10 @@ class RecoverAndRestoreTest {
             node.replica("staging")
                     .engine(Raft.engine())
                     .stateMachine(new Zeros())
-                    .options(ReplicaOptions.builder().servesClients(true).build())
+                    .options(ReplicaOptions.builder()
+                            .servesClients(true)
+                            .requestTimeout(Duration.ofMinutes(1))
+                            .build())
                     .start();
             run(0, "backup", file, "--at=" + address(A), "--group=staging");
         }
@@ -221,7 +225,10 @@ class RecoverAndRestoreTest {
         return node.replica("orders")
                 .engine(Raft.engine())
                 .stateMachine(new Zeros())
-                .options(ReplicaOptions.builder().servesClients(true).build())
+                .options(ReplicaOptions.builder()
+                        .servesClients(true)
+                        .requestTimeout(Duration.ofMinutes(1))
+                        .build())
                 .start();
     }
 

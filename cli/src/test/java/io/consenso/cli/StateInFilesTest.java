@@ -28,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -133,6 +134,7 @@ final class StateInFilesTest {
                 .stateMachine(new Commands())
                 .options(ReplicaOptions.builder()
                         .servesClients(true)
+                        .requestTimeout(Duration.ofMinutes(1))
                         .trailingEntries(0)
                         .build())
                 .start();
@@ -151,7 +153,10 @@ final class StateInFilesTest {
     private static String run(int exitCode, String... words) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
-        int found = Consenso.commandLine(Map.of()).setOut(writer).setErr(writer).execute(words);
+        int found = Consenso.commandLine(Map.of("CONSENSO_TIMEOUT", "1m"))
+                .setOut(writer)
+                .setErr(writer)
+                .execute(words);
         assertThat(found).as("%s", output).isEqualTo(exitCode);
         return output.toString();
     }

@@ -26,11 +26,16 @@ class UnreachableNodeTest {
             String address = "127.0.0.1:" + reserved.getLocalPort();
             StringWriter errors = new StringWriter();
 
-            int code = Consenso.commandLine(Map.of())
-                    .setErr(new PrintWriter(errors, true))
-                    .execute((command + " --timeout 2 --at " + address).split(" ", -1));
+            // The timeout may end before the first attempt to connect.
+            PartitionedNodes.until(() -> {
+                errors.getBuffer().setLength(0);
+                int code = Consenso.commandLine(Map.of())
+                        .setErr(new PrintWriter(errors, true))
+                        .execute((command + " --timeout 2 --at " + address).split(" ", -1));
 
-            assertThat(code).isEqualTo(Consenso.FAILED);
+                assertThat(code).isEqualTo(Consenso.FAILED);
+                return errors.toString().contains("Connection refused");
+            });
             assertThat(errors.toString())
                     .contains("cannot connect to " + address + " (Connection refused)")
                     .doesNotContain("older build", "TLS");

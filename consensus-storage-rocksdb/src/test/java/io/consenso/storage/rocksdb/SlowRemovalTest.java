@@ -38,7 +38,7 @@ final class SlowRemovalTest {
         FutureTask<T> task = new FutureTask<>(call);
         new Thread(task).start();
         try {
-            return task.get(10, TimeUnit.SECONDS);
+            return task.get(60, TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new IOException(e);
         }

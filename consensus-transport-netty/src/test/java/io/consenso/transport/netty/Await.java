@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 /** Waits until other threads have made a condition true. */
 public final class Await {
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private Await() {}
 

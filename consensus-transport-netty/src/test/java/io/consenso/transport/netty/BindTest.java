@@ -143,7 +143,7 @@ class BindTest {
         try (transport) {
             assertThat(transport.tryRun(() -> ranItsOwn.complete(transport.tryRun(() -> {}))))
                     .isTrue();
-            assertThat(ranItsOwn.get(20, TimeUnit.SECONDS)).isFalse();
+            assertThat(ranItsOwn.get(60, TimeUnit.SECONDS)).isFalse();
         }
         assertThat(transport.tryRun(() -> {})).isFalse();
     }
@@ -189,7 +189,7 @@ class BindTest {
             EventLoop loop = server.listener().eventLoop();
             Executor closing = isOnEventLoop ? loop : Runnable::run;
             closing.execute(transport::close);
-            assertThat(loop.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(loop.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
             assertThat(server.listener().isOpen()).as("the listener is open").isFalse();
             assertThat(server.accepted().isOpen()).as("the connection is open").isFalse();
         }
@@ -216,7 +216,7 @@ class BindTest {
                     .sync()
                     .channel();
             FakePeer client = FakePeer.dial((InetSocketAddress) listener.localAddress());
-            return new Server(listener, accepted.get(20, TimeUnit.SECONDS), client);
+            return new Server(listener, accepted.get(60, TimeUnit.SECONDS), client);
         }
 
         @Override

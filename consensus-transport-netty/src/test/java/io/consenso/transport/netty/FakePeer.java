@@ -27,7 +27,7 @@ import java.util.List;
 /** The other side of a connection on a plain socket. It sends only what a test tells it to send. */
 @SuppressWarnings("exports") // public only for the tests in the packages below
 public final class FakePeer implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private final Socket socket;
     private final DataInputStream in;

@@ -67,7 +67,9 @@ class LauncherTest {
 
         up.terminate();
 
-        assertThat(up.process().waitFor(15, TimeUnit.SECONDS)).isTrue();
+        assertThat(up.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
+        // A node that is killed after the timeout runs no shutdown hook.
+        assertThat(data.resolve("a.log")).content().contains("ending");
         assertThat(paused.isAlive()).isFalse();
     }
 
@@ -151,6 +153,7 @@ class LauncherTest {
                 System.out.println("test: no disk");
                 System.exit(3);
             }
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("ending")));
             System.out.println("ready with "
                     + System.getenv().keySet().stream()
                             .filter(name -> name.startsWith("CONSENSO_"))

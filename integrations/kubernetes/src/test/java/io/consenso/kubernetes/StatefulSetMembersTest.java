@@ -117,12 +117,13 @@ class StatefulSetMembersTest {
         assertThat(server.connections).hasValue(2);
     }
 
-    /** The pool of the JDK would end the connection after 5 s. */
     @Test
     void closeEndsTheConnectionAtOnce() throws Exception {
+        // Without this header, a pool of the JDK would end the connection after 5 s.
+        server.answer = server.answer.replace("Content-Length", "Keep-Alive: timeout=3600\r\nContent-Length");
         members.read();
         members.close();
-        assertThat(server.endedConnections.tryAcquire(4, TimeUnit.SECONDS)).isTrue();
+        assertThat(server.endedConnections.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
         assertThat(members.read()).hasSize(2);
     }
 

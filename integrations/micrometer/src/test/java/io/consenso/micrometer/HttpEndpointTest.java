@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -224,7 +225,13 @@ class HttpEndpointTest {
         http.close();
         http = HttpEndpoint.start(node, ANY_PORT, Duration.ofMillis(1));
 
-        assertThat(send("GET /li").getInputStream().read()).isEqualTo(-1);
+        Socket slow = send("GET /li");
+        try {
+            assertThat(slow.getInputStream().read()).isEqualTo(-1);
+        } catch (SocketException e) {
+            // The time was up before the server had read the bytes.
+            assertThat(e).hasMessageContaining("reset");
+        }
     }
 
     @Test

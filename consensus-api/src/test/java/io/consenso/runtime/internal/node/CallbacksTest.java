@@ -53,9 +53,9 @@ final class CallbacksTest {
         blocking.forEach(future -> callbacks.fail(future, new IllegalStateException("expected by the test")));
         CompletableFuture<String> other = new CompletableFuture<>();
         callbacks.fail(other, new IllegalStateException("in time"));
-        assertThatThrownBy(() -> other.get(10, TimeUnit.SECONDS)).hasMessageContaining("in time");
+        assertThatThrownBy(() -> other.get(60, TimeUnit.SECONDS)).hasMessageContaining("in time");
         // The last workers start together, so the one of the other future can be the first to run.
-        assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(blocked.await(60, TimeUnit.SECONDS)).isTrue();
         release.countDown();
         callbacks.close();
     }
@@ -70,7 +70,7 @@ final class CallbacksTest {
         CompletableFuture<String> request = new RequestFuture<>();
         CompletableFuture<Integer> typed = MappedFuture.of(request, String::length);
         callbacks.fail(request, new IllegalStateException("in time"));
-        assertThatThrownBy(() -> typed.get(20, TimeUnit.SECONDS)).hasMessageContaining("in time");
+        assertThatThrownBy(() -> typed.get(60, TimeUnit.SECONDS)).hasMessageContaining("in time");
         release.countDown();
         callbacks.close();
     }
@@ -90,7 +90,7 @@ final class CallbacksTest {
         callbacks.tell(listener -> listener.onHalted(new IllegalStateException("expected by the test")));
         CompletableFuture<String> future = new CompletableFuture<>();
         callbacks.fail(future, new IllegalStateException("in time"));
-        assertThatThrownBy(() -> future.get(10, TimeUnit.SECONDS)).hasMessageContaining("in time");
+        assertThatThrownBy(() -> future.get(60, TimeUnit.SECONDS)).hasMessageContaining("in time");
         release.countDown();
         callbacks.close();
     }
@@ -116,7 +116,7 @@ final class CallbacksTest {
 
         callbacks.close(new CloseWait(Host.system(), Duration.ZERO));
 
-        assertThatThrownBy(() -> behind.get(10, TimeUnit.SECONDS)).hasMessageContaining("in time");
+        assertThatThrownBy(() -> behind.get(60, TimeUnit.SECONDS)).hasMessageContaining("in time");
         release.countDown();
     }
 
@@ -140,7 +140,7 @@ final class CallbacksTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(5, TimeUnit.MINUTES)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

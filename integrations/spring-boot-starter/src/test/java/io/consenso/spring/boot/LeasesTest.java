@@ -14,14 +14,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -55,11 +59,17 @@ class LeasesTest {
     void aPropertyKeepsTheLocksOfShedLockAlive() {
         var app = apps.start(Locks.class, "consenso.local=true", "consenso.shedlock.keep-alive=on");
         var job = new LockConfiguration(Instant.now(), "job", Duration.ofMillis(600), Duration.ZERO);
-        var lock = app.getBean(LockProvider.class).lock(job).orElseThrow();
         GroupCalls group = Apps.replica(app, "shedlock");
-        long until = untilMillis(group);
-        Apps.eventually(() -> assertThat(untilMillis(group)).isGreaterThan(until));
-        lock.unlock();
+        // On a busy machine, a lock may end before its first extension.
+        Apps.eventually(() -> {
+            var lock = app.getBean(LockProvider.class).lock(job);
+            assertThat(lock).isPresent();
+            long until = untilMillis(group);
+            Apps.eventually(() -> assertThat(System.currentTimeMillis()).isGreaterThan(until));
+            long extended = untilMillis(group);
+            lock.orElseThrow().unlock();
+            assertThat(extended).isGreaterThan(until);
+        });
     }
 
     @Test
@@ -114,20 +124,24 @@ class LeasesTest {
 
     @Test
     @Tag("long")
-    void rolesLocksAndClientsShareTheShutdownTimeout() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void rolesLocksAndClientsShareTheShutdownTimeout(CapturedOutput output) {
         String address = Apps.address();
         var member = member(address, "first");
         var client = apps.start(
                 Locks.class,
                 "consenso.client.addresses=" + address,
                 "consenso.coordination.lease=10m",
+                "consenso.request-timeout=10m",
                 "consenso.shutdown-timeout=600ms",
                 "consenso.leader.roles=a,b,c,d,e,f");
         Apps.eventually(() -> assertThat(leadsAll(client)).isTrue());
         member.close();
-        long start = System.nanoTime();
-        client.close();
-        // One wait of an initiator for the group would take longer.
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
+        // An initiator that still waited for the group would give up its role with a warning.
+        client.getBeansOfType(ConsensoLeaderInitiator.class)
+                .values()
+                .forEach(initiator -> initiator.setReleaseTimeout(Duration.ofMinutes(10)));
+        assertThat(CompletableFuture.runAsync(client::close)).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(output.getAll()).doesNotContain("Giving up the role");
     }
 }

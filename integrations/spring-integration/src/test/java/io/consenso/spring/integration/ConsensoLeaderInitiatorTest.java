@@ -76,6 +76,15 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
         return recorder;
     }
 
+    private static void awaitWaiting(int candidates) throws InterruptedException {
+        await(() -> group.election("role").getWaitingCount() == candidates);
+    }
+
+    /** Takes a lock. The group has then seen the earlier requests of this client. */
+    private static void awaitLock(Coordination coordination) throws InterruptedException {
+        await(new ConsensoLockRegistry(coordination).obtain("progress")::tryLock);
+    }
+
     @AfterEach
     void stopAll() throws InterruptedException {
         recorders.forEach(recorder -> recorder.initiator.stop());
@@ -112,26 +121,33 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
         Recorder second = candidate(group.member(1));
         for (int i = 0; i < 20; i++) {
             second.initiator.start();
-            Thread.sleep(i);
+            if (i % 2 == 1) {
+                awaitWaiting(1);
+            }
             second.initiator.stop();
+            awaitWaiting(0);
         }
         assertThat(second.calls).isEmpty();
     }
 
     @Test
     void theNextLeaderWaitsUntilTheYieldingOneHasStoppedItsWork() throws Exception {
-        Recorder first = candidate(group.member(0));
+        Coordination coordination = group.member(0);
+        Recorder first = candidate(coordination);
         Recorder second = candidate(group.member(1));
         CompletableFuture<Void> workStopped = new CompletableFuture<>();
         first.whenRevoked = workStopped::join;
         first.startAndLead();
         second.initiator.start();
+        awaitWaiting(1);
+        var before = group.election("role");
         Context yielded = first.latest;
 
         yielded.yield();
         assertThat(yielded.isLeader()).isFalse();
         first.awaitCalls(3);
-        Thread.sleep(500);
+        awaitLock(coordination);
+        assertThat(group.election("role")).isEqualTo(before);
         assertThat(second.calls).isEmpty();
         workStopped.complete(null);
         second.awaitCalls(2);
@@ -149,17 +165,23 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
     @Test
     @Tag("long")
     void aBlockingCandidateKeepsItsLeaseAndIsInterruptedWhenItIsCutOff() throws Exception {
-        Recorder first = candidate(group.memberWithShortLease(0));
-        Recorder second = candidate(group.member(1));
+        int leader = group.leader();
+        Recorder first = candidate(group.memberWithShortLease(leader));
+        Recorder second = candidate(group.member((leader + 1) % 3));
         CompletableFuture<Boolean> wereTwoLeaders = new CompletableFuture<>();
         first.whenGranted = context -> new CountDownLatch(1).await();
         second.whenGranted = context -> wereTwoLeaders.complete(first.latest.isLeader());
         first.startAndLead();
         second.initiator.start();
-        Thread.sleep(5_000);
+        // A lease of the same length begins later, and ends because it is not renewed.
+        int third = (leader + 2) % 3;
+        awaitLock(group.memberWithShortLease(third));
+        group.cutOff(third);
+        awaitLock(group.member(leader));
+        group.heal();
         assertThat(first.calls).hasSize(2);
 
-        group.cutOff(0);
+        group.cutOff(leader);
         assertThat(wereTwoLeaders.get()).isFalse();
         first.awaitCalls(4);
         assertThat(first.calls).isEqualTo(ONE_TERM);
@@ -171,20 +193,16 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
 
     @Test
     void aCandidateThatHangsAfterALostLeaseIsNotElectedAgain() throws Exception {
-        Recorder first = candidate(group.memberWithShortLease(0));
+        Coordination coordination = group.memberWithShortLease(0);
+        Recorder first = candidate(coordination);
         CompletableFuture<Void> hang = new CompletableFuture<>();
         first.whenRevoked = hang::join;
         first.startAndLead();
         group.cutOff(0);
         first.awaitCalls(3);
         group.heal();
-        await(() -> group.member(0)
-                .counter("progress")
-                .add(1)
-                .handle((sum, failure) -> failure == null)
-                .join());
-        Thread.sleep(2_000);
-
+        awaitLock(coordination);
+        await(() -> group.election("role").getGrantedCount() == 0);
         candidate(group.member(1)).startAndLead();
         hang.complete(null);
     }
@@ -196,7 +214,7 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
         Recorder first = candidate(coordination);
         first.startAndLead();
         group.cutOff(leader);
-        await(new ConsensoLockRegistry(coordination).obtain("progress")::tryLock);
+        awaitLock(coordination);
         assertThat(first.latest.isLeader()).isTrue();
         assertThat(first.calls).hasSize(2);
     }

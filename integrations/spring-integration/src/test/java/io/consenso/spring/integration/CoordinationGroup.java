@@ -2,16 +2,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.integration;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationMachine;
 import io.consenso.coordination.service.CoordinationOptions;
+import io.consenso.coordination.service.proto.CoordinationQuery;
+import io.consenso.coordination.service.proto.CoordinationReply;
+import io.consenso.coordination.service.proto.QueueKind;
+import io.consenso.coordination.service.proto.QueueQuery;
+import io.consenso.coordination.service.proto.QueueReply;
 import io.consenso.raft.Raft;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.tests.fixtures.RealGroup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +71,23 @@ final class CoordinationGroup extends RealGroup<CoordinationMachine> {
 
     private CoordinationOptions options(Duration lease) {
         return new CoordinationOptions(PeerId.of("process" + opened.size()), lease);
+    }
+
+    /** Returns the leader and the waiting candidates of a role. */
+    QueueReply election(String role) {
+        CoordinationQuery query = CoordinationQuery.newBuilder()
+                .setQueue(
+                        QueueQuery.newBuilder().setKind(QueueKind.LEADER_LATCH).setName(role))
+                .build();
+        Bytes reply = replicas()
+                .get(0)
+                .query(Bytes.wrap(query.toByteArray()), ReadMode.LINEARIZABLE)
+                .join();
+        try {
+            return CoordinationReply.parseFrom(reply.toArray()).getQueue();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Ends all faults, closes the clients of a test, and waits until every replica works. */

@@ -229,7 +229,7 @@ class HandshakeTest {
         try (FakePeer a = FakePeer.dial(b.localAddress())) {
             a.awaitClosed();
         }
-        assertThat(log.infos("b")).anyMatch(line -> line.contains("no answer to the handshake within 50 ms"));
+        Await.sure("the line", () -> log.infos("b").toString().contains("no answer to the handshake within 50 ms"));
         assertThat(log.warnings("b")).isEmpty();
     }
 

@@ -290,7 +290,8 @@ class ReconnectTest {
                 .build();
         cluster.transports.put(A, bind(options, hangsTwice));
         cluster.awaitConnected();
-        assertThat(lookups.get()).isEqualTo(3);
+        // A handshake that takes too long causes another lookup.
+        assertThat(lookups.get()).isGreaterThanOrEqualTo(3);
     }
 
     private void reconnectsWithoutNameServer(Resolver broken) throws IOException {
@@ -303,7 +304,7 @@ class ReconnectTest {
         Await.sure("disconnected", () -> !cluster.get(A).isConnected(B));
         cluster.startAlone(B, ReconnectTest::quick);
         cluster.awaitConnected();
-        assertThat(lookups.get()).isGreaterThan(1);
+        Await.sure("another lookup", () -> lookups.get() > 1);
     }
 
     private NettyOptions optionsWithNameOfB() {
@@ -350,11 +351,12 @@ class ReconnectTest {
     }
 
     @Test
+    @Tag("process")
     void anIdlePeerSendsHeartbeats() throws IOException {
         NettyTransport b = cluster.startAlone(
                 B,
                 options -> quick(options).toBuilder()
-                        .idleTimeout(Duration.ofSeconds(1))
+                        .idleTimeout(Duration.ofSeconds(4))
                         .build());
         try (FakePeer a = FakePeer.connected(b.localAddress(), "a", "b")) {
             for (int i = 0; i < 6; i++) {

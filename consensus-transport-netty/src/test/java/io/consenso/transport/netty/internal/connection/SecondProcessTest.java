@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -41,7 +42,14 @@ class SecondProcessTest {
     @BeforeEach
     void open() throws IOException {
         cluster = new Cluster(List.of(A, B));
-        b = cluster.start(B, SecondProcessTest::quick);
+    }
+
+    /** Only the peer dials, so no two connections cross. A ping may take half of the timeout. */
+    private void startB(Duration handshakeTimeout) throws IOException {
+        b = cluster.startAlone(
+                B,
+                options ->
+                        options.toBuilder().handshakeTimeout(handshakeTimeout).build());
         b.subscribe("g", recorder);
     }
 
@@ -52,6 +60,7 @@ class SecondProcessTest {
 
     @Test
     void aSecondProcessIsRefusedWithOneLineWhileTheFirstAnswersAndTakesOverWhenItEnds() throws IOException {
+        startB(Duration.ofMinutes(1));
         NettyTransport first = cluster.start(A, SecondProcessTest::quick);
         cluster.awaitConnected();
         try (LogCapture log = new LogCapture();
@@ -68,18 +77,22 @@ class SecondProcessTest {
 
             first.close();
             Await.sure("the second one takes over", () -> second.isConnected(B) && b.isConnected(A));
+            Await.sure("onDisconnect", () -> !recorder.disconnects.isEmpty());
             assertThat(recorder.disconnects).containsExactly(A);
         }
     }
 
     /** The machine of the first process lost its power, so its connection was not closed. */
     @Test
+    @Tag("process")
     void aRestartedProcessReplacesAHalfOpenConnection() throws IOException {
+        startB(Duration.ofSeconds(10));
         try (FakePeer dead = FakePeer.connected(b.localAddress(), "a", "b", 1)) {
             Await.sure("connected", () -> b.isConnected(A));
             NettyTransport restarted = cluster.start(A, SecondProcessTest::quick);
             Await.sure("the restarted one is connected", () -> restarted.isConnected(B));
             dead.awaitClosed();
+            Await.sure("onDisconnect", () -> !recorder.disconnects.isEmpty());
             assertThat(recorder.disconnects).containsExactly(A);
             restarted.send("g", B, Frame.of(MARK));
             recorder.awaitFrame(MARK);
@@ -91,7 +104,7 @@ class SecondProcessTest {
     private static NettyOptions quick(NettyOptions options) {
         return options.toBuilder()
                 .reconnect(Duration.ofMillis(1), Duration.ofMillis(10))
-                .handshakeTimeout(Duration.ofSeconds(1))
+                .handshakeTimeout(Duration.ofMinutes(1))
                 .idleTimeout(Duration.ofMinutes(1))
                 .build();
     }

@@ -145,8 +145,9 @@ class ClientFlowTest {
     }
 
     @Test
+    @Tag("process")
     void aPausedClientIsNotTakenForSilent() throws IOException {
-        Duration idleTimeout = Duration.ofMillis(400);
+        Duration idleTimeout = Duration.ofSeconds(4);
         start(idleTimeout);
         MemoryBudget.Account others = budget.open(Use.CLIENT_INPUT);
         others.acquire(2 * MIB);
@@ -186,8 +187,9 @@ class ClientFlowTest {
     }
 
     @Test
+    @Tag("process")
     void aClientThatDoesNotReadIsPausedAndClosedWhenAnotherNeedsItsMemory() throws IOException {
-        Duration idleTimeout = Duration.ofMillis(400);
+        Duration idleTimeout = Duration.ofSeconds(4);
         start(idleTimeout);
         realClient(idleTimeout);
         Await.sure("connected", () -> recorder.connects.size() == 1);

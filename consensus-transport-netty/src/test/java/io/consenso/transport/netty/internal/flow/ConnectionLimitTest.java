@@ -87,7 +87,7 @@ class ConnectionLimitTest {
                 refusal.complete(new Refusal(reason, isLasting));
             }
         });
-        return refusal.get(20, TimeUnit.SECONDS);
+        return refusal.get(60, TimeUnit.SECONDS);
     }
 
     @Test

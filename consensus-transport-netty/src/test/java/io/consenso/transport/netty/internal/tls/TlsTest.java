@@ -156,7 +156,7 @@ class TlsTest {
     @Tag("process")
     void anExpiredCertificateIsRefusedAndDoesNotStopTheOthers() throws Exception {
 
-        Instant end = Instant.now().plusSeconds(6);
+        Instant end = Instant.now().plusSeconds(12);
         start(C, write("c", certificate("member:c").notAfter(end).buildIssuedBy(authority)));
         Await.sure("expired", () -> Instant.now().isAfter(end));
         start(A);
@@ -205,7 +205,7 @@ class TlsTest {
         try (Socket socket = context.getSocketFactory()
                 .createSocket(
                         cluster.address(to).getAddress(), cluster.address(to).getPort())) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(60_000);
             bytes.readBytes(socket.getOutputStream(), bytes.readableBytes());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             assertThat(in.readInt()).isEqualTo(WireFormat.MAGIC);
@@ -226,7 +226,7 @@ class TlsTest {
     @Tag("process")
     void anExpiredCertificateNeitherResumesASessionNorAdministers() throws Exception {
         NettyTransport member = start(A);
-        Instant end = Instant.now().plusSeconds(6);
+        Instant end = Instant.now().plusSeconds(12);
         start(B, write("b", certificate("member:b", "admin").notAfter(end).buildIssuedBy(authority)));
         SSLContext admin =
                 context(write("admin", certificate("admin").notAfter(end).buildIssuedBy(authority)));

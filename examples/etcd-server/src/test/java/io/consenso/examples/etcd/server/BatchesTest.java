@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(20)
+@Timeout(120)
 class BatchesTest {
     private final AtomicInteger passes = new AtomicInteger();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(

@@ -36,7 +36,7 @@ class UnaryCallTest {
         Wire wire = new Wire();
         Call<RangeRequest, RangeResponse> call = call(wire, write(10));
         wire.whileEncoding =
-                () -> assertThat(CompletableFuture.runAsync(call::onCancel)).succeedsWithin(Duration.ofSeconds(20));
+                () -> assertThat(CompletableFuture.runAsync(call::onCancel)).succeedsWithin(Duration.ofMinutes(1));
 
         call.onMessage(REQUEST);
 

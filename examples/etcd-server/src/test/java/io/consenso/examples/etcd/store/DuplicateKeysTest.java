@@ -8,11 +8,12 @@ import static io.consenso.examples.etcd.store.Commands.text;
 import static io.consenso.examples.etcd.store.Commands.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.etcd.jetcd.api.TxnRequest;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,12 +49,17 @@ class DuplicateKeysTest {
         }
     }
 
-    /** The check runs on the event loop. To compare each put with each delete would take a minute. */
+    /** The check runs on the event loop. To compare each put with each delete would take a minute of CPU time. */
     @Test
     void theLargestTransactionIsCheckedWithoutComparingAllPairs() {
         TxnRequest request = (TxnRequest) tree(0, 1 << 16);
 
-        assertTimeoutPreemptively(Duration.ofSeconds(10), () -> Requests.requireValid(request));
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadCpuTime();
+        Requests.requireValid(request);
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - before))
+                .isPositive()
+                .isLessThan(Duration.ofSeconds(10));
     }
 
     private static Message tree(int first, int count) {

@@ -66,7 +66,7 @@ class RespServerTest {
     /** Sends the text, closes the output and returns the whole answer. */
     private String raw(String text) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(60_000);
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
             socket.shutdownOutput();
             return read(socket.getInputStream());

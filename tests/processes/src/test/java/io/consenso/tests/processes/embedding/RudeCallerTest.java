@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -109,7 +110,10 @@ class RudeCallerTest {
                 NettyTransport transport =
                         NettyTransport.bind(NettyOptions.client(address).build())) {
             Replica replica = replica(node, "group")
-                    .options(ReplicaOptions.builder().servesClients(true).build())
+                    .options(ReplicaOptions.builder()
+                            .servesClients(true)
+                            .requestTimeout(Duration.ofMinutes(1))
+                            .build())
                     .start();
             while (replica.status().version().library() < 3) {
                 LockSupport.parkNanos(1_000_000);

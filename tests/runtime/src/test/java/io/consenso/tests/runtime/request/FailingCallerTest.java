@@ -12,6 +12,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.client.ClientOptions;
 import io.consenso.partitions.PartitionClient;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
@@ -85,7 +86,8 @@ class FailingCallerTest extends EngineTest {
                         .autopilot(AutopilotOptions.defaults().withInterval(Duration.ofMillis(50)))
                         .start(node, () -> Map.of(self, address));
                 Transport transport = NettyTransport.client(address);
-                PartitionClient client = PartitionClient.open(transport, "orders")) {
+                PartitionClient client = PartitionClient.open(
+                        transport, "orders", ClientOptions.defaults().withRequestTimeout(Duration.ofMinutes(1)))) {
             assertSurvives(partitions.partition(0));
             assertSurvives(client.partition(0));
             callAtEachDepth(client::placement);

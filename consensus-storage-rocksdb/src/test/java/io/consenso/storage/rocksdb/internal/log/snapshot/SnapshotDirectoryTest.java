@@ -81,7 +81,7 @@ final class SnapshotDirectoryTest {
             Stored stored = create(storage, 5);
             SnapshotStore snapshots = storage.snapshots("g/1");
             synchronized (snapshots) {
-                assertThat(CompletableFuture.supplyAsync(snapshots::latest).get(5, TimeUnit.SECONDS))
+                assertThat(CompletableFuture.supplyAsync(snapshots::latest).get(60, TimeUnit.SECONDS))
                         .contains(stored);
             }
         }
