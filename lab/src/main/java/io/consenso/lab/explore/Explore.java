@@ -11,12 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -83,6 +84,9 @@ public final class Explore implements Callable<Integer> {
             paramLabel = "FAULTS",
             description = "Runs only these faults, prints the phases, and writes a picture and a trace.")
     private String faults;
+
+    private long run;
+    private long failed;
 
     public static void main(String[] args) {
         System.exit(execute(args));
@@ -151,23 +155,19 @@ public final class Explore implements Callable<Integer> {
         Part chosen = checked(() -> Part.parse(part));
         System.out.println("seed: " + seed);
         long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes == null ? 0 : minutes);
-        Queue<Exploration> explorations = new ConcurrentLinkedQueue<>();
-        Turns.take(subjects, threads, subject -> {
-            Exploration exploration = new Exploration(subject, families, chosen, seed);
-            explorations.add(exploration);
-            run(exploration, cases());
-            if (minutes == null) {
-                report(exploration);
+        AtomicInteger next = new AtomicInteger();
+        Runnable work = () -> {
+            for (int i = next.getAndIncrement(); i < subjects.size(); i = next.getAndIncrement()) {
+                long now = System.nanoTime();
+                long endNanos = now + shareNanos(deadlineNanos - now, subjects.size() - i, threads);
+                search(new Exploration(subjects.get(i), families, chosen, seed), endNanos);
             }
-            return false;
-        });
-        if (minutes != null) {
-            search(explorations, deadlineNanos);
-            explorations.forEach(this::report);
-        }
-        long run = explorations.stream().mapToLong(Exploration::cases).sum();
-        long failed =
-                explorations.stream().mapToLong(done -> done.failures().size()).sum();
+        };
+        CompletableFuture.allOf(IntStream.range(0, threads)
+                        .mapToObj(i ->
+                                CompletableFuture.runAsync(work, task -> new Thread(task, "explore-" + i).start()))
+                        .toArray(CompletableFuture[]::new))
+                .join();
         // Other tools parse this line.
         System.out.println((run - failed) + " passed, " + failed + " failed");
         return failed == 0 && run > 0 ? 0 : 1;
@@ -177,15 +177,17 @@ public final class Explore implements Callable<Integer> {
         return cases == null ? (minutes == null ? CASES : 1) : cases;
     }
 
-    /** Runs one case of each exploration in turn, until the deadline. */
-    private void search(Queue<Exploration> explorations, long deadlineNanos) {
-        Turns.take(explorations, threads, exploration -> {
-            if (System.nanoTime() - deadlineNanos >= 0 || exploration.isOver(failuresMax)) {
-                return false;
-            }
+    /** Returns the time for the next subject. They do not take turns, because their families would fill the heap. */
+    static long shareNanos(long leftNanos, int subjectsLeft, int threads) {
+        return leftNanos / ((subjectsLeft + threads - 1) / threads);
+    }
+
+    private void search(Exploration exploration, long endNanos) {
+        run(exploration, cases());
+        while (System.nanoTime() - endNanos < 0 && !exploration.isOver(failuresMax)) {
             run(exploration, exploration.cases() + 1);
-            return true;
-        });
+        }
+        report(exploration);
     }
 
     private void run(Exploration exploration, long casesMax) {
@@ -194,6 +196,8 @@ public final class Explore implements Callable<Integer> {
     }
 
     private synchronized void report(Exploration exploration) {
+        run += exploration.cases();
+        failed += exploration.failures().size();
         System.out.println(exploration.summary());
         if (shares) {
             exploration.shares().forEach(System.out::println);

@@ -9,8 +9,6 @@ import io.consenso.testkit.trace.Trace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -198,10 +196,9 @@ class ExploreTest {
     }
 
     @Test
-    void itemsTakeTurnsUntilEachIsDone() {
-        List<Integer> turns = new ArrayList<>();
-        Turns.take(List.of(3, 1, 2), 1, item -> turns.add(item) && Collections.frequency(turns, item) < item);
-        assertThat(turns).containsExactly(3, 1, 2, 3, 2, 3);
+    void theRemainingSubjectsShareTheTimeOfAllThreads() {
+        assertThat(Stream.of(6, 5, 4, 2, 1).map(left -> Explore.shareNanos(60, left, 2)))
+                .containsExactly(20L, 20L, 30L, 60L, 60L);
     }
 
     @Test
