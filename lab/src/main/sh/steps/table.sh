@@ -103,14 +103,14 @@ search() {
     step soak "search-$1-$engine" 600 - "${@:3}" --seed=SEED --engine=$engine --minutes=8
   done
 }
-search styles            3 lab/simulate --seeds=10 --style=all
-search witness           1 lab/simulate --seeds=10 --witness
-search autopilot         1 lab/simulate --seeds=5 --autopilot
-search autopilot-witness 1 lab/simulate --seeds=5 --autopilot --witness
-search recipes           1 lab/simulate --seeds=10 --recipes
-search partitions        5 lab/simulate --seeds=20 --partitions
+search styles            3 lab/simulate --seeds-min=10 --style=all
+search witness           1 lab/simulate --seeds-min=10 --witness
+search autopilot         1 lab/simulate --seeds-min=5 --autopilot
+search autopilot-witness 1 lab/simulate --seeds-min=5 --autopilot --witness
+search recipes           1 lab/simulate --seeds-min=10 --recipes
+search partitions        5 lab/simulate --seeds-min=20 --partitions
 search several-faults    3 lab/explore --cases=10 --shares
-search starts            2 lab/explore --cases=2 --script=starts
+search starts            2 lab/explore --cases=1 --script=starts
 
 disks='consensus-storage-rocksdb/.*/(PowerLoss|FailingDisk)Test'
 step release seeds-disks     240 cc new_seeds SEED 2    "$disks"

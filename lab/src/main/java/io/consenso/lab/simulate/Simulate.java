@@ -76,15 +76,12 @@ public final class Simulate implements Callable<Integer> {
                             + "Uses only the options for seeds, engines, minutes and threads.")
     private boolean recipes;
 
-    @Option(
-            names = "--seeds",
-            description =
-                    "How many seeds each engine runs with; 100 by default. With --minutes, the minimum; 1 by default.")
+    @Option(names = "--seeds", description = "How many seeds each engine runs with; 100 by default.")
     private Long seeds;
 
     @Option(
             names = "--seed",
-            description = "The first seed, and the only one without --seeds or --minutes; random by default.")
+            description = "The first seed, and the only one without --seeds or --seeds-min; random by default.")
     private Long seed;
 
     @Option(
@@ -99,11 +96,11 @@ public final class Simulate implements Callable<Integer> {
             description = "Injects only these kinds of faults, such as leave,crash; all kinds by default.")
     private List<String> kinds = List.of();
 
-    @Option(names = "--minutes", description = "Runs further seeds until this many minutes have passed.")
+    @Option(names = "--minutes", description = "Starts no run after this many minutes.")
     private Long minutes;
 
-    @Option(names = "--minutes-max", description = "Starts no run after this many minutes, even if seeds remain.")
-    private Long minutesMax;
+    @Option(names = "--seeds-min", description = "Runs at least so many seeds, and more until --minutes have passed.")
+    private Long seedsMin;
 
     @Option(names = "--nightly", description = "Runs new seeds until Ctrl-C, also after failures.")
     private boolean nightly;
@@ -282,7 +279,7 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private long seeds() {
-        if (nightly || minutes != null) {
+        if (nightly || seedsMin != null) {
             return Long.MAX_VALUE;
         }
         return seeds == null ? (seed == null ? SEEDS : 1) : seeds;
@@ -290,16 +287,18 @@ public final class Simulate implements Callable<Integer> {
 
     /** Returns the condition that a campaign checks once before each run. */
     private BooleanSupplier stopCondition(int runsPerSeed) {
-        if (minutes == null) {
+        if (seedsMin == null) {
             return () -> stopping;
+        } else if (seedsMin < 1 || minutes == null || seeds != null) {
+            throw new IllegalArgumentException("--seeds-min must be positive, needs --minutes, and replaces --seeds");
         }
-        long runsMin = Math.multiplyExact(seeds == null ? 1 : seeds, runsPerSeed);
+        long runsMin = Math.multiplyExact(seedsMin, runsPerSeed);
         TimedSearch search = new TimedSearch(runsMin, Duration.ofMinutes(minutes), System::nanoTime);
         return () -> stopping || !search.tryStart();
     }
 
     private Duration atMost() {
-        return minutesMax == null ? Duration.ofDays(1_000) : Duration.ofMinutes(minutesMax);
+        return minutes == null || seedsMin != null ? Duration.ofDays(1_000) : Duration.ofMinutes(minutes);
     }
 
     private Campaign campaign(List<? extends Trial<?>> trials) {

@@ -63,7 +63,7 @@ class SimulateTest {
     @Test
     @Tag("slow")
     void aSearchRunsItsMinimumAfterTheTimeIsUp() {
-        assertThat(run(0, "--engine=both", "--seed=8", "--seeds=2", "--minutes=0", "--faulty-seconds=1"))
+        assertThat(run(0, "--engine=both", "--seed=8", "--seeds-min=2", "--minutes=0", "--faulty-seconds=1"))
                 .endsWith("4 passed, 0 failed");
     }
 
