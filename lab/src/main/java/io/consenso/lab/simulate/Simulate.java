@@ -105,8 +105,11 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--nightly", description = "Runs new seeds until Ctrl-C, also after failures.")
     private boolean nightly;
 
-    @Option(names = "--threads", description = "How many runs are executed in parallel; one per core by default.")
-    private int threads = Runtime.getRuntime().availableProcessors();
+    @Option(
+            names = "--threads",
+            defaultValue = "2",
+            description = "How many runs are executed in parallel; 2 by default.")
+    private int threads;
 
     @Option(names = "--replicas", description = "How many replicas; 3 or 5 by default.")
     private Integer replicas;
@@ -290,7 +293,8 @@ public final class Simulate implements Callable<Integer> {
         if (seedsMin == null) {
             return () -> stopping;
         } else if (seedsMin < 1 || minutes == null || seeds != null) {
-            throw new IllegalArgumentException("--seeds-min must be positive, needs --minutes, and replaces --seeds");
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this), "--seeds-min must be positive, needs --minutes, and replaces --seeds");
         }
         long runsMin = Math.multiplyExact(seedsMin, runsPerSeed);
         TimedSearch search = new TimedSearch(runsMin, Duration.ofMinutes(minutes), System::nanoTime);
