@@ -45,12 +45,14 @@ tests() {
 }
 runtime=tests/runtime/src/test/java/io/consenso/tests/runtime
 tests engines      240 -              'consensus-(raft|paxos)/'
-tests storage      360 cc             'consensus-storage-rocksdb/'
+tests disk-faults  360 cc             'consensus-storage-rocksdb/.*(Damage|FailingDisk|MigrationFault)'
+tests storage      360 cc             'consensus-storage-rocksdb/(?!.*(Damage|FailingDisk|MigrationFault))'
 tests library      300 openssl        'cli/|consensus-(?!raft|paxos|storage-rocksdb)'
 tests integrations 240 openssl        'integrations/'
 tests examples     240 $servers       'examples/(?!etcd-server)'
-tests etcd         240 $servers       'examples/etcd-server/'
-tests autopilot    180 -              "$runtime/autopilot/"
+tests etcd-trial   300 -              'examples/etcd-server/.*/trial/'
+tests etcd-rest    360 $servers       'examples/etcd-server/(?!.*/trial/)'
+tests autopilot    360 -              "$runtime/autopilot/"
 tests runtime-a-l  300 -              "$runtime/(?!autopilot/)[a-l]"
 tests runtime-rest 300 -              "(?!$runtime/[a-l])tests/runtime/"
 tests partitions   360 -              'tests/partitions/'
@@ -103,12 +105,12 @@ search() {
     step soak "search-$1-$engine" 600 - "${@:3}" --seed=SEED --engine=$engine --minutes=8
   done
 }
-search styles            3 lab/simulate --seeds-min=10 --style=all
-search witness           1 lab/simulate --seeds-min=10 --witness
-search autopilot         1 lab/simulate --seeds-min=5 --autopilot
-search autopilot-witness 1 lab/simulate --seeds-min=5 --autopilot --witness
-search recipes           1 lab/simulate --seeds-min=10 --recipes
-search partitions        5 lab/simulate --seeds-min=20 --partitions
+search styles            3 lab/simulate --threads="$(nproc)" --seeds-min=10 --style=all
+search witness           1 lab/simulate --threads="$(nproc)" --seeds-min=10 --witness
+search autopilot         1 lab/simulate --threads="$(nproc)" --seeds-min=5 --autopilot
+search autopilot-witness 1 lab/simulate --threads="$(nproc)" --seeds-min=5 --autopilot --witness
+search recipes           1 lab/simulate --threads="$(nproc)" --seeds-min=10 --recipes
+search partitions        5 lab/simulate --threads="$(nproc)" --seeds-min=20 --partitions
 search several-faults    3 lab/explore --cases=10 --shares
 search starts            2 lab/explore --cases=1 --script=starts
 
