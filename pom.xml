@@ -671,7 +671,7 @@
       <id>executables</id>
     </profile>
     <profile>
-      <!-- -Dtest: selects tests by their names alone, whatever their module, tag or engine. -->
+      <!-- -Dtest: the named tests run whole, whatever their module or tag. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -683,6 +683,7 @@
         <excludedGroups/>
         <test.engines>both</test.engines>
         <test.timeout>12 h</test.timeout>
+        <consenso.seeds.percent>100</consenso.seeds.percent>
       </properties>
       <build>
         <plugins>
