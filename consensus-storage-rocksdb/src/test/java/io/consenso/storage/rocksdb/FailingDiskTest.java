@@ -36,7 +36,7 @@ final class FailingDiskTest {
     private static final int RUNS = Integer.getInteger("consenso.seeds", 1);
     private static final List<DiskFault.Kind> KINDS = List.of(DiskFault.Kind.values());
     private static final List<End> ENDS = List.of(End.values());
-    private static final int BOOTS = Seeds.share(6);
+    private static final int BOOTS = 6;
     private static final int STEPS = 200;
 
     @TempDir
@@ -55,9 +55,13 @@ final class FailingDiskTest {
             names = {"NONE", "DIRECT"},
             mode = EnumSource.Mode.EXCLUDE)
     void failsForGoodAndLosesNothing(DiskFault.Kind kind) throws Exception {
+        assertLosesNothing(kind, BOOTS);
+    }
+
+    private void assertLosesNothing(DiskFault.Kind kind, int boots) throws Exception {
         List<String> seen = new ArrayList<>();
         for (long seed = FIRST; seed < FIRST + RUNS; seed++) {
-            run(kind, seed, seen);
+            run(kind, seed, boots, seen);
         }
         // Checks that the seeds caused faults.
         assertThat(seen).anyMatch(line -> line.startsWith("fault: "));
@@ -67,7 +71,7 @@ final class FailingDiskTest {
     /** One kind of the long test, for every build. */
     @Test
     void aFailedSyncLosesNothing() throws Exception {
-        failsForGoodAndLosesNothing(DiskFault.Kind.FSYNC);
+        assertLosesNothing(DiskFault.Kind.FSYNC, Seeds.share(BOOTS));
     }
 
     /**
@@ -152,12 +156,12 @@ final class FailingDiskTest {
         }
     }
 
-    private void run(DiskFault.Kind kind, long number, List<String> seen) throws Exception {
+    private void run(DiskFault.Kind kind, long number, int boots, List<String> seen) throws Exception {
         long seed = number * 100 + KINDS.indexOf(kind);
         Random random = new Random(seed);
         RestartSequence sequence =
                 new RestartSequence(disk, root, seed, "FailingDiskTest#fails* -Dconsenso.seed=" + number);
-        for (int boot = 1; boot <= BOOTS; boot++) {
+        for (int boot = 1; boot <= boots; boot++) {
             int at = 1 + random.nextInt(random.nextInt(3) == 0 ? 25 : latest(kind));
             int count = random.nextInt(3) == 0 ? DiskFault.ALL : 1 + random.nextInt(3) * random.nextInt(20);
             End end = ENDS.get(random.nextInt(ENDS.size()));

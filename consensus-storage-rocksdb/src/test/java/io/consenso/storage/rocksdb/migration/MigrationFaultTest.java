@@ -10,6 +10,7 @@ import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.FaultyDisk;
 import io.consenso.storage.rocksdb.FaultyDisk.Outcome;
 import io.consenso.storage.rocksdb.internal.log.directory.Identity;
+import io.consenso.tests.fixtures.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("process")
 final class MigrationFaultTest {
+    /** Each step needs a process, so a tenth of the seeds tries a tenth of the steps. */
+    private static final int STRIDE = Math.max(1, 10 / Seeds.share(10));
+
     private static FaultyDisk disk;
 
     @TempDir
@@ -56,7 +60,7 @@ final class MigrationFaultTest {
     @Test
     @Tag("long")
     void survivesAPowerFailureAtEachStep() throws Exception {
-        assertThat(sweep(1, step -> DiskFault.none(-step).withPowerAt(step).withPagesReorder()))
+        assertThat(sweep(STRIDE, step -> DiskFault.none(-step).withPowerAt(step).withPagesReorder()))
                 .containsExactly(State.values());
     }
 
@@ -64,7 +68,7 @@ final class MigrationFaultTest {
     @Tag("long")
     @EnumSource(names = {"NOSPACE", "FSYNC"})
     void survivesAFailingDiskAtEachStep(Kind kind) throws Exception {
-        assertThat(sweep(1, step -> DiskFault.none(step).withFailing(kind, step, DiskFault.ALL)))
+        assertThat(sweep(STRIDE, step -> DiskFault.none(step).withFailing(kind, step, DiskFault.ALL)))
                 .contains(State.OLD, State.NEW);
     }
 

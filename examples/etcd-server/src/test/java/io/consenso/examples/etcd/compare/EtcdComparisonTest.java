@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.consenso.examples.etcd.fixture.Members;
+import io.consenso.tests.fixtures.Seeds;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class EtcdComparisonTest {
     void hundredThousandRequestsGetTheAnswersOfEtcd(String engine, @TempDir Path directory) throws Exception {
         long seed = engine.equals("raft") ? SEED : SEED + 1;
         compare(directory, engine, List.of("-Xmx256m", "-XX:+UseSerialGC"), seed, (both, traffic) -> {
-            traffic.run(Integer.getInteger("consenso.requests", 100_000), 1_000);
+            traffic.run(Integer.getInteger("consenso.requests", Seeds.share(100_000)), 1_000);
             both.compareExpiry(78);
             both.endWatchers();
         });
