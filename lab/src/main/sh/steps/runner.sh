@@ -1,7 +1,6 @@
 # Runs steps of table.sh and stores their results. lab/release-check and lab/soak set $kind, source this file, and decide
 # the order and the seed. Needs Bash 4.4, git and flock.
 source "$(dirname "${BASH_SOURCE[0]}")/../common.sh"
-cd "$root"
 state=$cache/$kind
 # One line for each run of a step: name, key, verdict, seed, passed tests, skipped tests, seconds.
 results=$state/results
@@ -73,6 +72,7 @@ begin() {
       *) words+=("$argument") is_named=true ;;
     esac
   done
+  cd "$root"
   source "$scripts/steps/table.sh"
   choose "${words[@]}"
   if [[ $action == --list ]]; then

@@ -129,6 +129,12 @@ class StepRunnerTest {
     }
 
     @Test
+    void worksFromAnotherDirectory() throws Exception {
+        assertThat(run(0, "cd lab; ./soak --help; ./soak a")).startsWith("usage: lab/soak");
+        assertThat(lines("ran")).containsExactly("a");
+    }
+
+    @Test
     void refusesWrongArgumentsAndASecondRun() throws Exception {
         for (String wrong : List.of("a d", "--minutes=x", "--minutes", "--seed=1")) {
             run(2, "lab/release-check " + wrong);
