@@ -21,11 +21,11 @@ step() {
   printf -v "commands[$2]" '%q ' "${@:5}"
 }
 
-# hash_of PATHSPEC...: hashes these tracked files as they are now, whether committed or not.
+# hash_of PATHSPEC...: hashes these files as they are now. Of the untracked ones, it takes those that a build would use.
 hash_of() (
   index=$(mktemp)
   trap 'rm -f "$index"' EXIT
-  cp -p "$(git rev-parse --git-path index)" "$index" && export GIT_INDEX_FILE=$index && git add -u &&
+  cp -p "$(git rev-parse --git-path index)" "$index" && export GIT_INDEX_FILE=$index && git add -u && git add '*/src/*' &&
     git ls-files -s -- "$@" | git hash-object --stdin | cut -c 1-12
 )
 
@@ -199,7 +199,7 @@ run_step() {
   else
     execute $((2 * ${budgets[$1]})) "$command"
   fi >>"$log" 2>&1
-  [[ $(current_keys) == "$(key_of "$1")"* ]] || refuse "tracked files have changed, so $1 has no result"
+  [[ $(current_keys) == "$(key_of "$1")"* ]] || refuse "files have changed, so $1 has no result"
   read -r verdict counts < <(judge "$status" "$log")
   echo "$1 $(key_of "$1") $verdict $seed $counts $((SECONDS - began))" >>"$results"
   echo "  $verdict after $((SECONDS - began)) s"

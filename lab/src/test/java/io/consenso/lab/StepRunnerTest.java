@@ -33,6 +33,7 @@ class StepRunnerTest {
                 0,
                 "cp --parents pom.xml release lab/{release-check,soak} "
                         + "lab/src/main/sh/{common.sh,install-programs,steps/runner.sh} '" + root + "'");
+        Files.writeString(root.resolve(".gitignore"), "table.sh\n");
         run(0, "mkdir docs; touch Code.java CHANGELOG.md docs/guide.md; git init -q; git add .");
         table("for k in release soak; do for n in a b c; do step $k $n 600 - try $n SEED; done; done");
     }
@@ -61,6 +62,14 @@ class StepRunnerTest {
         assertThat(run(0, "lab/release-check")).contains("b passed");
         assertThat(lines("ran")).containsExactly("build-x", "b", "a");
         assertThat(lines("seeds").stream().distinct()).hasSize(2);
+    }
+
+    @Test
+    void anUntrackedSourceMakesResultsStale() throws Exception {
+        run(0, "lab/release-check a; touch lab/src/New.java");
+
+        assertThat(run(1, "lab/release-check --status a")).contains("a stale:passed");
+        assertThat(run(0, "git status --short lab/src/New.java")).startsWith("??");
     }
 
     @Test
