@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -130,6 +131,7 @@ class BlockedRoleTest extends OnRealGroup {
     }
 
     @Test
+    @Tag("long") // the listener must finish within five real seconds
     void aListenerMayFinishWhenTheRoleIsGivenUp() throws InterruptedException {
         start(event -> {}, on(OnGrantedEvent.class, () -> {
             context.getBean(ConsensoLeaderInitiator.class).getContext().yield();
