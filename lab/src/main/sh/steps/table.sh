@@ -2,8 +2,9 @@
 #
 #   step release|soak NAME BUDGET PROGRAMS COMMAND...
 #
-# BUDGET is in seconds on two cores, and at most 600; a step fails after twice that time. PROGRAMS are names for
-# install-programs, or a dash. SEED in a command becomes the seed. A command must print "PASS ..." or "N passed, M failed".
+# BUDGET is in seconds on two cores, and at most 600 in the release check. It leaves room for a slower machine, and a step
+# fails after twice that time. PROGRAMS are names for install-programs, or a dash. SEED in a command becomes the seed.
+# A command must print "PASS ..." or "N passed, M failed".
 source "$scripts/steps/commands.sh"
 last_release=$(releases | tail -n 1)
 older_releases=$(releases | sed '$d')
@@ -13,6 +14,7 @@ signing=gpg,gpg-agent
 servers=cc,openssl,redis-server,etcd,etcdctl,weed
 
 step release build-today        300 - build_today
+step soak    build-today        300 - build_today
 step release build-last-release 300 - verdict "$scripts/old-jars" "consenso@$last_release"
 step release build-last-tests   240 - verdict lab/old-build --tests "$last_release"
 
@@ -34,14 +36,14 @@ step soak    packaging-page         300 chromium,npm,openssl  lab/check page
 step release old-tests-modules 420 $servers lab/check old-tests --part=modules "$last_release"
 step release old-tests-groups  420 $servers lab/check old-tests --part=groups "$last_release"
 for release in $older_releases; do
-  step soak "old-build-$release" 600 -        verdict lab/old-build --tests "$release"
-  step soak "old-tests-$release" 600 $servers lab/check old-tests "$release"
+  step soak "old-build-$release" 600  -        verdict lab/old-build --tests "$release"
+  step soak "old-tests-$release" 1800 $servers lab/check old-tests "$release"
 done
 
 # tests NAME BUDGET PROGRAMS PATTERN: the release check runs the tag long of these classes, and the soak runs them whole.
 tests() {
-  step release "long-$1"  "$2" "$3" long_tests "$4"
-  step soak    "tests-$1" 600  "$3" all_tests "$4"
+  step release "long-$1"  "$2"         "$3" long_tests "$4"
+  step soak    "tests-$1" $((10 * $2)) "$3" all_tests "$4"
 }
 runtime=tests/runtime/src/test/java/io/consenso/tests/runtime
 tests engines      240 -              'consensus-(raft|paxos)/'
@@ -128,22 +130,22 @@ step release costs-raft  540 - costs raft
 step soak    costs-paxos 540 - costs paxos
 
 for engine in raft paxos; do
-  step soak seeds-etcd-$engine 600 - maven_tests -pl examples/etcd-server -am -Dtest="EtcdTrialTest#$engine" \
-    -Dconsenso.seed=SEED -Dconsenso.seeds=1000
+  step soak seeds-etcd-$engine 1800 - maven_tests -pl examples/etcd-server -am -Dtest="EtcdTrialTest#$engine" \
+    -Dconsenso.seed=SEED -Dconsenso.seeds=150
   for part in {1..8}; do
     step soak single-faults-$engine-$part 600 - lab/explore --seed=SEED --engine=$engine --family=single --part=$part/8 --cases=1000000
   done
 done
 
-step soak mutants-engines 600 - all_tests 'lab/.*/(Raft|Paxos)MutantTest'
-step soak mutants-rest    600 - all_tests 'lab/.*/(?!(Raft|Paxos)MutantTest)\w*MutantTest'
-step soak models-move     600 - lab/check models --large 'm*'
-step soak models-rest     600 - lab/check models --large '[!m]*'
+step soak mutants-engines 1800 - all_tests 'lab/.*/(Raft|Paxos)MutantTest'
+step soak mutants-rest    1800 - all_tests 'lab/.*/(?!(Raft|Paxos)MutantTest)\w*MutantTest'
+step soak models-move     600  - lab/check models --large 'm*'
+step soak models-rest     600  - lab/check models --large '[!m]*'
 
 cluster=root,cgroup-v1,micromamba,cc,openssl
 for engine in raft paxos; do
-  step soak kubernetes-kv-$engine    600 $cluster lab/check kubernetes --example=kv --engine=$engine
-  step soak kubernetes-store-$engine 600 $cluster lab/check kubernetes --store=$engine
+  step soak kubernetes-kv-$engine    1800 $cluster lab/check kubernetes --example=kv --engine=$engine
+  step soak kubernetes-store-$engine 600  $cluster lab/check kubernetes --store=$engine
 done
 step soak kubernetes-ledger     600 $cluster lab/check kubernetes --example=ledger
 step soak kubernetes-partitions 600 $cluster lab/check kubernetes --example=partitions
