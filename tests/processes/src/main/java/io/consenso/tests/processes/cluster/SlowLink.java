@@ -9,32 +9,55 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Forwards local TCP connections with a limited rate in each direction. */
-final class SlowLink implements AutoCloseable {
+/** Forwards local TCP connections with a limited rate and a delay in each direction. */
+public final class SlowLink implements AutoCloseable {
     /** The buffer is small, so that a heartbeat waits only for little data. */
     private static final int BUFFER_BYTES = 16 << 10;
+    /** How much lost time a busy link makes up for, because threads wake late. */
+    private static final long CATCH_UP_NANOS = 5_000_000;
+    /** The reads that may wait for their delay. */
+    private static final int DELAYED_MAX = 4_096;
 
     private final ServerSocket listener = new ServerSocket();
     private final int target;
     private final long bytesPerSecond;
+    private final long delayNanos;
+    private final int bufferBytes;
     private final Set<Socket> callers = ConcurrentHashMap.newKeySet();
     private volatile boolean isDisconnected;
 
     /** Creates a link to a port of this machine. */
     SlowLink(int target, long bytesPerSecond) throws IOException {
+        this(target, bytesPerSecond, Duration.ZERO);
+    }
+
+    /** Creates a link that also delays each direction by this time. */
+    public SlowLink(int target, long bytesPerSecond, Duration delay) throws IOException {
+        delayNanos = delay.toNanos();
+        // A long, fast link needs larger reads: a twentieth of the bytes under way.
+        bufferBytes = (int) Math.max(BUFFER_BYTES, delayNanos / 1e9 * bytesPerSecond / 20);
         this.target = target;
         this.bytesPerSecond = bytesPerSecond;
-        listener.setReceiveBufferSize(BUFFER_BYTES);
+        listener.setReceiveBufferSize(bufferBytes);
         listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         start(this::accept);
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
@@ -56,7 +79,7 @@ final class SlowLink implements AutoCloseable {
             if (isDisconnected) {
                 return;
             }
-            called.setReceiveBufferSize(BUFFER_BYTES);
+            called.setReceiveBufferSize(bufferBytes);
             // Without this option, small messages wait about 40 ms for an acknowledgement.
             called.setTcpNoDelay(true);
             caller.setTcpNoDelay(true);
@@ -72,17 +95,41 @@ final class SlowLink implements AutoCloseable {
 
     /** Copies data until one side closes its connection, then closes both. */
     private void copy(Socket from, Socket to) {
+        ScheduledExecutorService delayed = Executors.newSingleThreadScheduledExecutor();
+        Queue<Future<?>> underWay = new ArrayDeque<>();
         try (from;
                 to;
                 InputStream in = from.getInputStream();
                 OutputStream out = to.getOutputStream()) {
-            byte[] buffer = new byte[BUFFER_BYTES];
+            byte[] buffer = new byte[bufferBytes];
+            long freeAt = System.nanoTime();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(count) / bytesPerSecond);
-                out.write(buffer, 0, count);
+                freeAt = Math.max(freeAt, System.nanoTime() - CATCH_UP_NANOS)
+                        + TimeUnit.SECONDS.toNanos(count) / bytesPerSecond;
+                LockSupport.parkNanos(freeAt - System.nanoTime());
+                if (delayNanos == 0) {
+                    out.write(buffer, 0, count);
+                    continue;
+                }
+                byte[] chunk = Arrays.copyOf(buffer, count);
+                Callable<Integer> write = () -> {
+                    out.write(chunk);
+                    return chunk.length;
+                };
+                underWay.add(delayed.schedule(write, delayNanos, TimeUnit.NANOSECONDS));
+                if (underWay.size() > DELAYED_MAX) {
+                    underWay.remove().get();
+                }
             }
-        } catch (IOException e) {
+            for (Future<?> write : underWay) {
+                write.get();
+            }
+        } catch (IOException | ExecutionException e) {
             // One side closed its connection.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            delayed.shutdownNow();
         }
     }
 
