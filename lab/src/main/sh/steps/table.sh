@@ -112,6 +112,7 @@ search witness           1 lab/simulate --threads="$(nproc)" --seeds-min=10 --wi
 search autopilot         1 lab/simulate --threads="$(nproc)" --seeds-min=5 --autopilot
 search autopilot-witness 1 lab/simulate --threads="$(nproc)" --seeds-min=5 --autopilot --witness
 search recipes           1 lab/simulate --threads="$(nproc)" --seeds-min=10 --recipes
+search overload          1 lab/simulate --threads="$(nproc)" --seeds-min=20 --overload
 search partitions        5 lab/simulate --threads="$(nproc)" --seeds-min=20 --partitions
 search several-faults    3 lab/explore --cases=10 --shares
 search starts            2 lab/explore --cases=1 --script=starts
@@ -167,6 +168,9 @@ tool many-partitions -    many-partitions --partitions=6 --mib=1
 tool scale           -    scale --nodes=10 --partitions=50
 tool scaled-writes   -    scale --throughput=3
 tool rocksdb         -    throughput short systems=consenso-raft-rocksdb inflight=64 warmup=1
+tool overload        -    overload --cases=apply,large
+tool distance        -    distance --mbit=100
+tool proxy           -    distance --mbit=100 --sockets --engine=raft
 tool compare         -    compare --seeds=1 --seconds=1
 tool dependability   -    dependability --seeds=1 --hours=1
 tool etcd            etcd etcd --warm-up=1 --seconds=1 --rounds=1

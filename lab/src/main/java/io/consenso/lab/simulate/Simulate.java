@@ -4,7 +4,9 @@ package io.consenso.lab.simulate;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.consenso.ReplicatedState;
+import io.consenso.engine.EngineFactory;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.overload.OverloadTrial;
 import io.consenso.testkit.TrialContract;
 import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.faults.FaultKind;
@@ -14,6 +16,7 @@ import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialFailure;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
+import io.consenso.tests.coordination.trial.RecipeTrial;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -27,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -75,6 +79,12 @@ public final class Simulate implements Callable<Integer> {
                     "Tests locks, elections, barriers, counters and maps of the coordination service instead of registers. "
                             + "Uses only the options for seeds, engines, minutes and threads.")
     private boolean recipes;
+
+    @Option(
+            names = "--overload",
+            description = "Tests load peaks, narrow and long links, and slow members. "
+                    + "Uses only the options for seeds, engines, minutes and threads.")
+    private boolean overload;
 
     @Option(names = "--seeds", description = "How many seeds each engine runs with; 100 by default.")
     private Long seeds;
@@ -186,7 +196,10 @@ public final class Simulate implements Callable<Integer> {
             if (replay != null) {
                 return replay(Files.readAllLines(replay));
             }
-            return recipes ? simulateRecipes() : simulate();
+            if (overload) {
+                return simulateSeeds("overload", OverloadTrial::run);
+            }
+            return recipes ? simulateSeeds("recipes", RecipeTrial::run) : simulate();
         } finally {
             reported.countDown();
         }
@@ -245,17 +258,26 @@ public final class Simulate implements Callable<Integer> {
         return outcome.failures().isEmpty() && unmet == 0 && report.runs() > 0 ? 0 : 1;
     }
 
-    private int simulateRecipes() {
+    private int simulateSeeds(String name, ObjLongConsumer<EngineFactory<?>> trial) {
+        if (overload && recipes) {
+            throw new CommandLine.ParameterException(new CommandLine(this), "choose --overload or --recipes");
+        }
         if (!expected.isEmpty()) {
             throw new CommandLine.ParameterException(
-                    new CommandLine(this), "--recipes reports no effects for --expect");
+                    new CommandLine(this), "--" + name + " reports no effects for --expect");
         }
         long first = seed == null ? ThreadLocalRandom.current().nextLong(FRESH_MAX) : seed;
         System.out.println("first seed: " + first + "; parallel runs: " + threads);
         stopAtCtrlC();
         List<Protocol> protocols = named(() -> Protocol.allNamed(engine));
-        RecipeCampaign campaign = new RecipeCampaign(
-                protocols, first, seeds(), nightly ? Integer.MAX_VALUE : 1, stopCondition(protocols.size()));
+        SeedCampaign campaign = new SeedCampaign(
+                name,
+                trial,
+                protocols,
+                first,
+                seeds(),
+                nightly ? Integer.MAX_VALUE : 1,
+                stopCondition(protocols.size()));
         return campaign.run(threads, atMost()) ? 0 : 1;
     }
 

@@ -2,17 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.simulate;
 
+import io.consenso.engine.EngineFactory;
 import io.consenso.examples.Protocol;
-import io.consenso.tests.coordination.trial.RecipeTrial;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 
-/** Runs {@link RecipeTrial} with each seed on every engine, until enough runs have failed. */
-final class RecipeCampaign {
+/** Runs a trial that has no options with each seed on every engine, until enough runs have failed. */
+final class SeedCampaign {
+    private final String name;
+    private final ObjLongConsumer<EngineFactory<?>> trial;
     private final List<Protocol> protocols;
     private final long firstSeed;
     private final long seeds;
@@ -22,7 +25,16 @@ final class RecipeCampaign {
     private long passed;
     private long failed;
 
-    RecipeCampaign(List<Protocol> protocols, long firstSeed, long seeds, int failuresMax, BooleanSupplier stop) {
+    SeedCampaign(
+            String name,
+            ObjLongConsumer<EngineFactory<?>> trial,
+            List<Protocol> protocols,
+            long firstSeed,
+            long seeds,
+            int failuresMax,
+            BooleanSupplier stop) {
+        this.name = name;
+        this.trial = trial;
         this.protocols = protocols;
         this.firstSeed = firstSeed;
         this.seeds = seeds;
@@ -42,7 +54,7 @@ final class RecipeCampaign {
         CompletableFuture.allOf(IntStream.range(0, threads)
                         .mapToObj(thread -> CompletableFuture.runAsync(
                                 () -> work(beganNanos, atMost.toNanos()),
-                                task -> new Thread(task, "recipes-" + thread).start()))
+                                task -> new Thread(task, name + "-" + thread).start()))
                         .toArray(CompletableFuture[]::new))
                 .join();
         Simulate.printSpeed(passed + failed, cpuBefore);
@@ -59,10 +71,10 @@ final class RecipeCampaign {
             }
             Protocol protocol = protocols.get((int) (run % protocols.size()));
             try {
-                RecipeTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed);
+                trial.accept(protocol.engine(Protocol.ELECTION_TIMEOUT), seed);
                 passed();
             } catch (RuntimeException | AssertionError e) {
-                failed("lab/simulate --recipes --engine=" + protocol.word() + " --seed=" + seed, e);
+                failed("lab/simulate --" + name + " --engine=" + protocol.word() + " --seed=" + seed, e);
             }
         }
     }

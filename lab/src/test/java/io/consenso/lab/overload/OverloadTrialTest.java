@@ -1,0 +1,58 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.overload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.lab.overload.OpenLoad.Call;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class OverloadTrialTest {
+    private static final List<Call> CALLS = List.of(
+            new Call(0, 0, 0, 0, null),
+            new Call(1, 0, 0, 0, null),
+            new Call(2, 0, 0, 0, new ConsensusException.OutcomeUnknown("")),
+            new Call(3, 0, 0, 0, new ConsensusException.Overloaded("")),
+            new Call(4, 0, 0, 0, new ConsensusException.NotLeader("", Optional.empty())));
+
+    @Test
+    void onlyAnUnknownOutcomeMayGoEitherWay() {
+        OverloadTrial.checkCalls(CALLS, List.of(0, 1));
+        OverloadTrial.checkCalls(CALLS, List.of(0, 1, 2));
+        assertFinds("acknowledged, but not applied", 0);
+        assertFinds("refused, but applied", 0, 1, 3);
+        assertFinds("refused, but applied", 0, 1, 4);
+    }
+
+    @Test
+    void repeatedAndReorderedCommandsAreFound() {
+        assertFinds("applied twice", 0, 1, 2, 2);
+        assertFinds("applied after a later command", 1, 0);
+    }
+
+    @Test
+    void onlyAPayloadOnTheSameLinkIsACopy() {
+        PeerId from = PeerId.of("a");
+        Bytes command = NumberedCommands.command(1, 100);
+        PayloadCount count = new PayloadCount();
+        count.add(from, PeerId.of("b"), command);
+        count.add(from, PeerId.of("c"), command);
+        assertThat(count.copies()).isEqualTo(1);
+        count.add(
+                from,
+                PeerId.of("b"),
+                Bytes.concat(List.of(Bytes.ofUtf8("head"), NumberedCommands.command(2, 200), command)));
+        assertThat(count.copies()).isEqualTo(1.25);
+    }
+
+    private static void assertFinds(String problem, Integer... applied) {
+        assertThatThrownBy(() -> OverloadTrial.checkCalls(CALLS, List.of(applied)))
+                .hasMessageStartingWith(problem);
+    }
+}
