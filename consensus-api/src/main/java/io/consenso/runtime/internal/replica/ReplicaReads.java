@@ -148,7 +148,11 @@ final class ReplicaReads {
         } else if (kind.hasState() && apply.views().isEmpty()) {
             return CompletableFuture.failedFuture(StateQuestions.noTables());
         }
-        return read(ReadMode.LINEARIZABLE, view -> StateQuestions.answerTables(view, question, bytesMax));
+        return query(
+                Reads.INSPECTION,
+                ReadMode.LINEARIZABLE,
+                null,
+                view -> StateQuestions.answerTables(view, question, bytesMax));
     }
 
     Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {

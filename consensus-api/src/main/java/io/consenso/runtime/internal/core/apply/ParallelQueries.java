@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.apply;
 
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParallelQueries {
     private final ReplicaContext context;
-    private final Pool ordinary = new Pool("-query-");
+    private final Pool ordinary;
     private final Pool renewals;
 
     // Guarded by this, like the pools.
@@ -41,8 +42,7 @@ final class ParallelQueries {
         /** Stands between the name of the replica and the number in the name of a lane. */
         private final String label;
 
-        private final QueryOrder<Query> waiting =
-                new QueryOrder<>(query -> query.read().renewsLease());
+        private final QueryOrder<Query> waiting;
         private final ArrayDeque<Host.Lane> idle = new ArrayDeque<>(0);
         private int size;
 
@@ -52,7 +52,8 @@ final class ParallelQueries {
         /** Whether a query that is not of the application has arrived since {@link #letOthersPass}. */
         private boolean hasNewOthers;
 
-        Pool(String label) {
+        Pool(String label, LocalRequests requests) {
+            waiting = new QueryOrder<>(Query::read, requests);
             this.label = label;
         }
 
@@ -81,30 +82,31 @@ final class ParallelQueries {
 
         private void work(Host.Lane lane) {
             Query query;
+            long now = context.host().nanoTime();
             synchronized (ParallelQueries.this) {
                 isStarting = false;
-                query = next(lane);
+                query = next(lane, now);
             }
             while (query != null) {
-                long start = context.host().nanoTime();
+                long start = now;
                 boolean hasWaited = query.run();
-                long nanos = context.host().nanoTime() - start;
+                now = context.host().nanoTime();
                 synchronized (ParallelQueries.this) {
-                    waiting.spend(query, nanos);
+                    waiting.spend(query, now - start);
                     if (hasWaited) {
                         letOthersPass();
                     }
-                    query = next(lane);
+                    query = next(lane, now);
                 }
             }
         }
 
-        private @Nullable Query next(Host.Lane lane) {
+        private @Nullable Query next(Host.Lane lane, long nowNanos) {
             if (waiting.isEmpty()) {
                 idle.push(lane);
                 return null;
             }
-            Query query = waiting.next();
+            Query query = waiting.next(nowNanos);
             wakeLane();
             return query;
         }
@@ -122,9 +124,10 @@ final class ParallelQueries {
         }
     }
 
-    ParallelQueries(ReplicaContext context) {
+    ParallelQueries(ReplicaContext context, LocalRequests requests) {
         this.context = context;
-        renewals = context.options().parallelQueriesMax() == 1 ? ordinary : new Pool("-renewal-");
+        ordinary = new Pool("-query-", requests);
+        renewals = context.options().parallelQueriesMax() == 1 ? ordinary : new Pool("-renewal-", requests);
     }
 
     void submit(Query query) {
@@ -139,7 +142,7 @@ final class ParallelQueries {
 
     /** Drops the waiting queries that are cancelled or past their deadline. */
     void dropLate(long nowNanos) {
-        drop(query -> query.read().isOver(nowNanos));
+        drop(waiting -> waiting.takeLate(nowNanos));
     }
 
     /** Drops all waiting queries, now and later. */
@@ -147,14 +150,14 @@ final class ParallelQueries {
         synchronized (this) {
             isStopped = true;
         }
-        drop(query -> true);
+        drop(waiting -> waiting.take(query -> true));
     }
 
-    private void drop(Predicate<Query> condition) {
+    private void drop(Function<QueryOrder<Query>, List<Query>> take) {
         List<Query> dropped = new ArrayList<>();
         synchronized (this) {
-            dropped.addAll(ordinary.waiting.take(condition));
-            dropped.addAll(renewals.waiting.take(condition));
+            dropped.addAll(take.apply(ordinary.waiting));
+            dropped.addAll(take.apply(renewals.waiting));
         }
         dropped.forEach(Query::drop);
     }

@@ -44,7 +44,7 @@ final class QueryRunner {
     private final Consumer<Throwable> fault;
     private final Runnable sliceEnded;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
-    private final QuerySlices slices = new QuerySlices();
+    private final QuerySlices slices;
     private final BiConsumer<Read, Bytes> completing = this::complete;
     private final BiConsumer<Read, Throwable> failing = this::fail;
     private long grants;
@@ -73,7 +73,8 @@ final class QueryRunner {
         this.machine = machine;
         disk = machine.feature(DiskState.class);
         this.views = views.orElse(null);
-        parallel = new ParallelQueries(context);
+        parallel = new ParallelQueries(context, requests);
+        slices = new QuerySlices(requests);
         this.requests = requests;
         reads = requests.reads();
         host = context.node().host();
@@ -88,45 +89,39 @@ final class QueryRunner {
     }
 
     /**
-     * Answers the queries that wait for this index or a lower one. A replica that renews leases stops at the end of
+     * Answers the queries that wait for this index or a lower one. Stops at the end of
      * one of the {@link QuerySlices}. Call {@link #deliver} afterwards.
      */
     void serveUpTo(long appliedIndex) {
-        CallbackTurns turns = requests.turns();
         while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {
-            List<Read> queries = granted.remove().queries();
-            if (turns == null) {
-                requests.batch(() -> answerAll(queries, appliedIndex));
-            } else {
-                slices.add(queries);
-            }
+            slices.add(granted.remove().queries());
         }
-        if (turns != null && slices.hasNext()) {
-            requests.batch(() -> answerSlice(turns, appliedIndex));
+        if (slices.hasNext()) {
+            requests.batch(() -> answerSlice(appliedIndex));
         }
     }
 
-    private void answerAll(List<Read> queries, long appliedIndex) {
-        for (int i = 0; i < queries.size(); i++) {
-            answer(queries.get(i), appliedIndex);
-        }
-    }
-
-    /** The waits for callbacks do not count, because they have a limit of their own. */
-    private void answerSlice(CallbackTurns turns, long appliedIndex) {
+    /** The waits for turns of the callbacks do not count, because they have a limit of their own. */
+    private void answerSlice(long appliedIndex) {
+        CallbackTurns turns = requests.turns();
+        long now = host.nanoTime();
         while (slices.hasNext()) {
-            turns.runIfDue();
-            long start = host.nanoTime();
-            Read read = slices.next();
+            if (turns != null) {
+                turns.runIfDue();
+                now = host.nanoTime();
+            }
+            long start = now;
+            Read read = slices.next(start);
             answer(read, appliedIndex);
-            if (slices.spend(read, host.nanoTime() - start)) {
+            now = host.nanoTime();
+            if (slices.spend(read, start, now)) {
                 sliceEnded.run();
             }
         }
     }
 
     void beginSlice() {
-        slices.beginSlice();
+        slices.beginSlice(host.nanoTime());
     }
 
     /** Completes the futures whose answers wait for a turn of the callbacks. */
@@ -276,8 +271,9 @@ final class QueryRunner {
 
     /** Removes queries whose deadline passed while they waited for their index. */
     void dropLate(long nowNanos) {
-        parallel.dropLate(nowNanos);
-        slices.take(read -> read.isOver(nowNanos)).forEach(reads::leave);
+        // More queries may have expired while this task waited. They must not look cancelled.
+        parallel.dropLate(host.nanoTime());
+        slices.takeLate(host.nanoTime()).forEach(reads::leave);
         granted.removeIf(waiting -> {
             boolean isOver = waiting.queries().stream().allMatch(read -> read.isOver(nowNanos));
             if (isOver) {

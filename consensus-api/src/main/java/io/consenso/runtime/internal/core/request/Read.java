@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.core.request;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
 import io.consenso.RequestFuture;
@@ -39,6 +40,9 @@ public final class Read {
     boolean hasLeft;
     boolean isOverdue;
     boolean isSampled;
+
+    /** Set if the query is shed. It then throws this in place of running. */
+    ConsensusException.@Nullable Overloaded refusal;
 
     private long beganNanos;
     private boolean hasOwnDeadline;
@@ -87,13 +91,19 @@ public final class Read {
 
     /** Returns the answer of the state machine. Apply lane. */
     public Bytes runOn(ReplicatedState machine) {
-        if (remote != null) {
-            remote.check().run();
-        }
+        requireWanted();
         if (atBarrier != null) {
             atBarrier.run();
         }
         return isBarrier() ? Bytes.EMPTY : machine.query(query);
+    }
+
+    private void requireWanted() {
+        if (refusal != null) {
+            throw refusal;
+        } else if (remote != null) {
+            remote.check().run();
+        }
     }
 
     /** Lets a barrier run a task on the apply lane. Call it before the barrier is submitted. */
@@ -121,9 +131,7 @@ public final class Read {
 
     /** Returns the answer of a view. */
     public Bytes runOn(StateView view) {
-        if (remote != null) {
-            remote.check().run();
-        }
+        requireWanted();
         Function<StateView, Bytes> reader = function;
         if (reader == null) {
             return RunningQuery.run(future, () -> view.query(query));
@@ -140,6 +148,20 @@ public final class Read {
     /** Returns whether a remote client has said that its lease depends on the answer. */
     public boolean renewsLease() {
         return remote != null && remote.renewsLease();
+    }
+
+    /** Returns whether it passes other queries, and is never shed: a renewal, a barrier or an inspection. */
+    @SuppressWarnings("ReferenceEquality") // an application may send the same bytes
+    public boolean isUrgent() {
+        return renewsLease() || isBarrier() || query == Reads.INSPECTION;
+    }
+
+    public long leftNanos(long nowNanos) {
+        return deadlineNanos - nowNanos;
+    }
+
+    long timeoutNanos() {
+        return deadlineNanos - beganNanos;
     }
 
     boolean isRemote() {

@@ -33,6 +33,9 @@ public final class Reads {
     /** A query that only waits. The state machine does not see it. Compared by identity. */
     public static final Bytes BARRIER = Bytes.ofUtf8("barrier");
 
+    /** Stands for the query when a function reads a view for an administrator. Compared by identity. */
+    public static final Bytes INSPECTION = Bytes.ofUtf8("inspection");
+
     private final int countMax;
     private final Callbacks callbacks;
 
@@ -59,6 +62,11 @@ public final class Reads {
     private final LocalRequests.Announcement announcement = new LocalRequests.Announcement();
     private final List<Read> unanswered = new ArrayList<>();
     private Optional<ConsensusException.Halted> closed = Optional.empty();
+
+    // Written by each QueryShedder.
+    private volatile long backlogUntilNanos = Long.MIN_VALUE;
+    private volatile long shedsUntilNanos = Long.MIN_VALUE;
+    private volatile double shedRate;
 
     // Loop lane only.
     private final ReadRequests requests = new ReadRequests();
@@ -159,8 +167,27 @@ public final class Reads {
         }
     }
 
+    void noteBacklog(long untilNanos) {
+        backlogUntilNanos = untilNanos;
+    }
+
+    /** Returns whether queries spend over a quarter of their timeout in a queue. Any thread. */
+    public boolean hasBacklog(long nowNanos) {
+        return nowNanos < backlogUntilNanos;
+    }
+
+    void noteShed(double runsPerSecond, long untilNanos) {
+        shedRate = runsPerSecond;
+        shedsUntilNanos = untilNanos;
+    }
+
+    /** Returns how many queries complete per second while others are shed, or else 0. Any thread. */
+    public double shedRate(long nowNanos) {
+        return nowNanos < shedsUntilNanos ? shedRate : 0;
+    }
+
     /** Takes no lock. */
-    int count() {
+    public int count() {
         return count.get();
     }
 

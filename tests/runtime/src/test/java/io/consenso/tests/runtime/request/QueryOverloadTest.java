@@ -1,0 +1,219 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.StateMachine;
+import io.consenso.StateView;
+import io.consenso.ViewableState;
+import io.consenso.tests.runtime.fixture.ClusterTest;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests more queries than the state machine can answer. A request contains the milliseconds that it takes. */
+class QueryOverloadTest extends ClusterTest<StateMachine> {
+    /** Queries per second. */
+    private static final int CAPACITY = 10;
+
+    private PeerId leader;
+    private boolean hasViews;
+    private int runs;
+    private int successes;
+
+    private class Slow implements StateMachine {
+        private final PeerId peer;
+
+        Slow(PeerId peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            node(peer).takes(Duration.ofMillis(command.payload().toLong()));
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            runs++;
+            node(peer).takes(Duration.ofMillis(query.toLong()));
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+
+    private final class Viewable extends Slow implements ViewableState {
+        Viewable(PeerId peer) {
+            super(peer);
+        }
+
+        @Override
+        public StateView view(long index) {
+            return this::query;
+        }
+    }
+
+    @Override
+    public StateMachine machine(PeerId peer) {
+        return hasViews ? new Viewable(peer) : new Slow(peer);
+    }
+
+    @Override
+    public void forget() {}
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, 2, true, false",
+        "false, 10, false, false",
+        "false, 10, true, true",
+        "true, 2, false, true",
+        "true, 10, true, false"
+    })
+    void aMemberKeepsItsGoodput(boolean views, int factor, boolean leads, boolean isLocal) {
+        start(views);
+        PeerId member = leads ? leader : others(leader).get(0);
+        ReadMode mode = isLocal ? ReadMode.LOCAL : ReadMode.LINEARIZABLE;
+
+        assertSurvivesPeak(factor, 10, millis -> cluster.query(member, Bytes.ofLong(millis), mode));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBurstSucceedsWholeAfterAPeak(boolean views) {
+        start(views);
+        offer(10 * CAPACITY, 15, this::ask);
+        run(10_000);
+
+        assertSucceed(burst(96, cost(), this::ask));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBurstSucceedsWholeBehindAStallThatOthersDidNotSurvive(boolean views) {
+        start(views);
+        burst(views ? 4 : 1, 12_000, this::ask);
+        var missed = burst(20, 1, this::ask);
+        run(4_000);
+        var cold = burst(5, 200, this::ask);
+
+        assertSucceed(burst(800, 1, this::ask));
+        assertSucceed(cold);
+        assertThat(missed).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @Test
+    void aBurstSucceedsWholeWhileQueriesWithShortTimeoutsFail() {
+        start(false);
+        var burst = burst(95, cost(), this::ask);
+        ReadMode hasty = ReadMode.LOCAL.withTimeout(Duration.ofMillis(300));
+        var missed = offer(20, 8, millis -> cluster.query(leader, Bytes.ofLong(millis), hasty));
+
+        assertSucceed(burst);
+        assertThat(missed).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400, 500", "900, 100"})
+    void aBurstSucceedsWholeBesideSlowCommands(int count, long commandMillis) {
+        start(false);
+        List<CompletableFuture<Bytes>> all = new ArrayList<>(burst(count, 10, this::ask));
+        for (int i = 0; i < 20; i++) {
+            all.add(cluster.propose(leader, Bytes.ofLong(commandMillis)));
+            run(500);
+        }
+
+        assertSucceed(all);
+    }
+
+    private void start(boolean views) {
+        hasViews = views;
+        options.servesClients(true).parallelQueriesMax(4);
+        leader = start(3, 1);
+        run(1_000);
+    }
+
+    private long cost() {
+        return (hasViews ? 4_000 : 1_000) / CAPACITY;
+    }
+
+    private CompletableFuture<Bytes> ask(long millis) {
+        return cluster.query(leader, Bytes.ofLong(millis), ReadMode.LOCAL);
+    }
+
+    private void assertSurvivesPeak(int factor, int timeoutSeconds, LongFunction<CompletableFuture<Bytes>> caller) {
+        int seconds = Math.max(20, 4 * timeoutSeconds);
+        List<CompletableFuture<Bytes>> peak = new ArrayList<>();
+        List<CompletableFuture<?>> delayed = new ArrayList<>();
+        List<PeerId> unready = new ArrayList<>();
+        for (int i = 0; i < seconds; i++) {
+            var command = cluster.propose(leader, Bytes.ofLong(0));
+            var timers = cluster.call(leader, replica -> replica.timers("", null));
+            peak.addAll(offer(factor * CAPACITY, 1, caller));
+            Stream.of(command, timers).filter(call -> !hasSucceeded(call)).forEach(delayed::add);
+            cluster.peers().stream()
+                    .filter(peer ->
+                            !cluster.replica(peer).orElseThrow().health().isReady())
+                    .forEach(unready::add);
+        }
+        assertThat(successes).isGreaterThanOrEqualTo(seconds * CAPACITY * 9 / 10);
+        assertThat(delayed).isEmpty();
+        assertThat(unready).isEmpty();
+
+        offer(CAPACITY / 2, timeoutSeconds, caller);
+        assertSucceed(offer(CAPACITY / 2, 5, caller));
+        assertThat(runs - successes).as("useless runs").isLessThan(runs / 10);
+        assertThat(peak.stream().filter(answer -> !hasSucceeded(answer)))
+                .isNotEmpty()
+                .allSatisfy(answer -> assertThat(answer)
+                        .failsWithin(Duration.ZERO)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(ConsensusException.Overloaded.class));
+    }
+
+    private List<CompletableFuture<Bytes>> offer(int rate, int seconds, LongFunction<CompletableFuture<Bytes>> caller) {
+        List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+        for (int i = 0; i < rate * seconds; i++) {
+            answers.add(caller.apply(cost()));
+            var unused = answers.get(i).thenRun(() -> successes++);
+            run(1_000 / rate);
+        }
+        return answers;
+    }
+
+    private List<CompletableFuture<Bytes>> burst(
+            int count, long millis, LongFunction<CompletableFuture<Bytes>> caller) {
+        var answers = Stream.generate(() -> caller.apply(millis)).limit(count).toList();
+        run(10);
+        return answers;
+    }
+
+    private void assertSucceed(List<CompletableFuture<Bytes>> answers) {
+        answers.forEach(answer -> cluster.await(answer, Duration.ofMinutes(1)));
+    }
+
+    private static boolean hasSucceeded(CompletableFuture<?> future) {
+        return future.isDone() && !future.isCompletedExceptionally();
+    }
+}
