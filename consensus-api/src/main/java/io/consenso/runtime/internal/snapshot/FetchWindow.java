@@ -16,8 +16,8 @@ import java.util.TreeMap;
  * bandwidth, and small enough not to delay other messages.
  *
  * <p>At most four chunks are requested at a time. They grow from 4 KiB to {@code snapshotChunkBytes} while they arrive
- * quickly. A chunk is requested again only after four times the duration of recent ones, so a slow link does not carry
- * it twice.
+ * quickly. If none arrives for four times the duration of recent ones, a request without data follows each of them. A chunk
+ * is requested again only if that answer arrives without it, so a slow link does not carry it twice.
  */
 public final class FetchWindow {
     static final int CHUNKS_MAX = 4;
@@ -42,7 +42,7 @@ public final class FetchWindow {
     /** A chunk of the snapshot. */
     record Chunk(long offset, int bytes) {}
 
-    private record Requested(Chunk chunk, long atNanos, boolean isRepeated) {}
+    private record Requested(Chunk chunk, long atNanos, boolean isLate, boolean isProbed) {}
 
     /**
      * Creates a window that starts at a position.
@@ -67,14 +67,13 @@ public final class FetchWindow {
         return Math.min(TIMEOUT_NANOS_MAX, Math.max(TIMEOUT_NANOS_MIN, 4 * slowestNanos));
     }
 
-    /** Returns the chunks to request now: new ones, and all outstanding ones if none has arrived for too long. */
+    /** Returns the chunks to request now: new and lost ones, and empty ones as probes if none has arrived for too long. */
     List<Chunk> due(long nowNanos) {
         List<Chunk> due = new ArrayList<>(remainders);
         remainders.clear();
         if (!underWay.isEmpty() && nowNanos - movedAtNanos >= timeoutNanos) {
-            due.clear();
-            underWay.replaceAll((offset, late) -> new Requested(late.chunk(), late.atNanos(), true));
-            underWay.values().forEach(late -> due.add(late.chunk()));
+            underWay.replaceAll((offset, late) -> new Requested(late.chunk(), late.atNanos(), true, true));
+            underWay.keySet().forEach(offset -> due.add(new Chunk(offset, 0)));
             timeoutNanos = Math.min(TIMEOUT_NANOS_MAX, 2 * timeoutNanos);
             movedAtNanos = nowNanos;
         }
@@ -83,14 +82,14 @@ public final class FetchWindow {
                 movedAtNanos = nowNanos;
             }
             Chunk chunk = new Chunk(nextOffset, (int) Math.min(chunkBytes, length - nextOffset));
-            underWay.put(nextOffset, new Requested(chunk, nowNanos, false));
+            underWay.put(nextOffset, new Requested(chunk, nowNanos, false, false));
             nextOffset += chunk.bytes();
             due.add(chunk);
         }
         return due;
     }
 
-    /** Returns the time until outstanding requests must be repeated if nothing arrives. */
+    /** Returns the time until outstanding requests must be probed if nothing arrives. */
     long waitNanos(long nowNanos) {
         return Math.max(0, movedAtNanos + timeoutNanos - nowNanos);
     }
@@ -101,6 +100,12 @@ public final class FetchWindow {
      */
     List<Bytes> arrived(long offset, Bytes data, long nowNanos) {
         Requested requested = underWay.get(offset);
+        if (requested != null && requested.isProbed() && data.length() == 0) {
+            underWay.put(offset, new Requested(requested.chunk(), nowNanos, true, false));
+            remainders.add(requested.chunk());
+            movedAtNanos = nowNanos;
+            timeoutNanos = timeout();
+        }
         if (requested == null
                 || data.length() == 0
                 || data.length() > requested.chunk().bytes()) {
@@ -109,7 +114,7 @@ public final class FetchWindow {
         underWay.remove(offset);
         early.put(offset, data);
         movedAtNanos = nowNanos;
-        if (!requested.isRepeated()) {
+        if (!requested.isLate()) {
             adapt(nowNanos - requested.atNanos());
         }
         int missing = requested.chunk().bytes() - data.length();
@@ -118,7 +123,7 @@ public final class FetchWindow {
             chunkBytesMax = data.length();
             chunkBytes = Math.min(chunkBytes, chunkBytesMax);
             Chunk rest = new Chunk(offset + data.length(), missing);
-            underWay.put(rest.offset(), new Requested(rest, nowNanos, false));
+            underWay.put(rest.offset(), new Requested(rest, nowNanos, false, false));
             remainders.add(rest);
         }
         return takeInOrder();

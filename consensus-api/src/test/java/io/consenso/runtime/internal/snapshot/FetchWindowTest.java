@@ -93,6 +93,9 @@ final class FetchWindowTest {
         assertThat(written).isEmpty();
         assertThat(window.due(2 * MILLI)).isEmpty();
         long timeout = 2 * MILLI + window.waitNanos(2 * MILLI);
+        assertThat(window.due(timeout)).containsExactly(new FetchWindow.Chunk(0, 0));
+        assertThat(window.arrived(0, Bytes.EMPTY, timeout)).isEmpty();
+        assertThat(window.arrived(0, Bytes.EMPTY, timeout)).isEmpty();
         assertThat(window.due(timeout)).containsExactly(new FetchWindow.Chunk(0, 1_000));
         assertThat(window.arrived(0, Bytes.wrap(new byte[1_000]), timeout)).hasSize(4);
     }
@@ -113,5 +116,10 @@ final class FetchWindowTest {
         assertThat(window.due(MILLI)).containsExactly(new FetchWindow.Chunk(600, 400));
         assertThat(window.arrived(600, Bytes.wrap(new byte[400]), MILLI)).hasSize(1);
         assertThat(window.due(MILLI)).isEmpty();
+    }
+
+    @Test
+    void chunksThatTakeLongerThanTheTimeoutAreSentOnce() {
+        assertThat(fetch(40_000, 1_000, MILLI).bytesSent()).isEqualTo(40_000);
     }
 }
