@@ -29,6 +29,7 @@ import java.util.Optional;
 final class Acceptor {
     private final PaxosState state;
     private final Learner learner;
+    private final SentAnswers reports;
     private long votedBallot;
     private Optional<PeerId> leader = Optional.empty();
 
@@ -46,6 +47,7 @@ final class Acceptor {
     Acceptor(PaxosState state, Learner learner) {
         this.state = state;
         this.learner = learner;
+        reports = new SentAnswers(state.probes(), /* isAfterPersist= */ true);
     }
 
     /**
@@ -94,13 +96,16 @@ final class Acceptor {
         postponed = Optional.empty();
         if (request.prepare().ballot() == state.promised()) {
             reportBatch = state.lastBatchWithPromise();
-            report(request.from(), request.prepare());
+            if (reports.admits(request.from(), state.promised())) {
+                report(request.from(), request.prepare());
+            }
         }
     }
 
     private void report(PeerId from, Prepare prepare) {
         long first = prepare.from();
         long cursor = Math.max(first, state.chosen() + 1);
+        long bytes = 0;
         boolean isLast;
         do {
             List<Entry> records = state.records()
@@ -119,9 +124,11 @@ final class Acceptor {
                             last,
                             evidence(records, prepare),
                             state.records().faulty(Math.max(first, state.chosen() + 1), last)));
+            bytes += Entry.sizeOf(records);
             first = last + 1;
             cursor = first;
         } while (!isLast);
+        reports.sent(from, prepare.ballot(), bytes);
     }
 
     /**

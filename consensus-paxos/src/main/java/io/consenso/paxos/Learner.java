@@ -57,6 +57,7 @@ final class Learner {
     /** Chosen values whose records are being read from the disk. */
     private final List<Entry> uncompared = new ArrayList<>();
 
+    private final SentAnswers answers;
     private final LearnWindow window;
     private final CatchUpPace pace;
     private Optional<PeerId> asked = Optional.empty();
@@ -79,6 +80,7 @@ final class Learner {
 
     Learner(PaxosState state) {
         this.state = state;
+        answers = new SentAnswers(state.probes(), /* isAfterPersist= */ false);
         window = new LearnWindow(state.options());
         pace = new CatchUpPace(state.now());
         askAt = Long.MAX_VALUE;
@@ -193,12 +195,14 @@ final class Learner {
     void forgotten(PeerId peer) {
         chosenAt.remove(peer);
         unanswered.remove(peer);
+        state.probes().forget(peer);
         chosenElsewhere = highestKnown();
         fetch = fetch.filter(wanted -> !wanted.from().equals(peer));
         disconnected(peer);
     }
 
     void disconnected(PeerId peer) {
+        answers.forget(peer);
         if (isAsked(peer)) {
             asked = Optional.empty();
             askAt = state.now();
@@ -488,6 +492,9 @@ final class Learner {
             state.send(from, new SnapshotOffer(told, meta));
             return;
         }
+        if (!answers.admits(from, lacking)) {
+            return;
+        }
         List<Entry> entries = new ArrayList<>();
         long budget = Math.max(request.bytesMax(), 1);
         long loaded = lacking > last ? last : Math.min(last, state.records().load(lacking, budget) - 1);
@@ -501,14 +508,24 @@ final class Learner {
             next = run.last() + 1;
         }
         addEntries(entries, next, loaded, budget);
-        List<Entry> sent = isWitness ? entries.stream().map(Entry::forWitness).toList() : entries;
+        answer(
+                from,
+                told,
+                same,
+                isWitness ? entries.stream().map(Entry::forWitness).toList() : entries);
+    }
+
+    private void answer(PeerId to, long told, List<Run> same, List<Entry> sent) {
         Iterator<List<Entry>> messages =
                 EntryLists.split(sent, state.options().entriesBytesMax()).iterator();
         List<Run> sameLeft = same;
         while (messages.hasNext()) {
             List<Entry> message = messages.next();
-            state.send(from, new LearnReply(told, sameLeft, message, messages.hasNext()));
+            state.send(to, new LearnReply(told, sameLeft, message, messages.hasNext()));
             sameLeft = List.of();
+        }
+        if (!sent.isEmpty()) {
+            answers.sent(to, sent.get(sent.size() - 1).index(), Entry.sizeOf(sent));
         }
     }
 

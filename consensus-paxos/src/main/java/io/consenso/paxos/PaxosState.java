@@ -40,6 +40,7 @@ final class PaxosState {
     private final ElectionDelays delays;
     private final Configurations configurations;
     private final LeaseGrant leaseGrant;
+    private final LossProbes probes = new LossProbes(this);
 
     private Optional<SnapshotMeta> snapshot;
     private final int incarnation;
@@ -56,6 +57,7 @@ final class PaxosState {
     private long durableBatch;
     private long chosen;
     private long roundSeen;
+    private long expiredBallot;
     private long nowNanos;
     private Set<PeerId> avoided = Set.of();
 
@@ -275,6 +277,22 @@ final class PaxosState {
 
     ElectionDelays delays() {
         return delays;
+    }
+
+    /** Records that a ballot of this replica has not got its promises in time. */
+    void expired(long ballot) {
+        expiredBallot = ballot;
+    }
+
+    /** Slows the elections down if a promise has arrived after the timeout of its ballot. */
+    void promiseArrived(long ballot) {
+        if (ballot <= expiredBallot) {
+            delays.late();
+        }
+    }
+
+    LossProbes probes() {
+        return probes;
     }
 
     long nextRandom() {

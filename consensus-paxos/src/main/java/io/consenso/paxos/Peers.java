@@ -31,7 +31,7 @@ final class Peers {
         long votedAt;
         /** The peer would still know after a restart that all slots up to here are chosen. */
         long durablyKnown;
-        /** A proposal is sent again if the peer has not voted for it within this time. */
+        /** A lost proposal is not sent again before this time has passed. */
         long repeatAfterNanos;
 
         /**
@@ -45,6 +45,15 @@ final class Peers {
 
         /** Proposals made until this time are lost if the peer has not voted for them. */
         long lostUntil;
+
+        /** The oldest unanswered probe that follows all repetitions, or 0. */
+        long probe;
+
+        /** That probe follows the proposals made until this time. */
+        long probedUntil;
+
+        /** No proposal made until this time is still on the way to the peer or to its disk, nor is a copy of one. */
+        long passedUntil = Long.MIN_VALUE;
 
         private Peer(long now, long repeatAfterNanos) {
             heardAt = now;

@@ -73,7 +73,9 @@ abstract sealed class Phase permits Following, PreVoting, Preparing, Leading {
     /** Discards what the peer has promised or acknowledged, because its storage is not a member any more. */
     void forgotten(@SuppressWarnings("unused") PeerId peer) {}
 
-    void onPromise(PeerId from, Message.Promise promise) {}
+    void onPromise(PeerId from, Message.Promise promise) {
+        state.promiseArrived(promise.ballot());
+    }
 
     void onAccepted(PeerId from, Message.Accepted accepted) {}
 

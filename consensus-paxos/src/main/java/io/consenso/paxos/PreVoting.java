@@ -7,30 +7,46 @@ import io.consenso.Role;
 import io.consenso.paxos.internal.wire.Message;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a pre-vote: asks the voters whether this replica could win an election. A pre-vote disturbs no leader and
  * changes no durable state, so it is repeated after a short timeout.
+ *
+ * <p>Late answers count: those to earlier attempts, and the promises for a ballot that has just timed out.
  */
 final class PreVoting extends Phase {
     /** After this many doublings, the timeout is between half an election timeout and a whole one. */
     private static final int DOUBLINGS_MAX = 2;
 
+    /** The attempts of one pre-vote have consecutive numbers. */
+    private final long firstAttempt;
+
     private final long attempt;
+    private final @Nullable Preparing expired;
     private final int doublings;
     private final long deadline;
     private final Set<PeerId> granted = new HashSet<>();
     private boolean isAnswered;
 
     PreVoting(PaxosState state) {
-        this(state, 0);
+        this(state, null);
     }
 
-    private PreVoting(PaxosState state, int doublings) {
+    /** @param expired the phase 1 that has timed out for lack of promises */
+    PreVoting(PaxosState state, @Nullable Preparing expired) {
+        this(state, expired, state.nextRandom(), 0, 0);
+    }
+
+    private PreVoting(PaxosState state, @Nullable Preparing expired, long firstAttempt, long retries, int doublings) {
         super(state);
+        this.expired = expired;
+        this.firstAttempt = firstAttempt;
         this.doublings = doublings;
-        attempt = state.nextRandom();
-        deadline = state.now() + (state.delays().retryNanos() << doublings);
+        attempt = firstAttempt + retries;
+        deadline = state.now()
+                + (state.delays().retryNanos()
+                        << Math.max(doublings, state.delays().beginAttempt()));
         granted.add(state.self());
         for (PeerId voter : state.otherVoters()) {
             state.send(voter, new Message.Poll(state.promised(), attempt));
@@ -39,7 +55,30 @@ final class PreVoting extends Phase {
 
     /** Asks again. Doubles the timeout if no voter has answered, because the links may be slow. */
     PreVoting retry() {
-        return new PreVoting(state(), isAnswered ? doublings : Math.min(doublings + 1, DOUBLINGS_MAX));
+        state().delays().timedOut(state().now() - deadline);
+        int next = isAnswered ? doublings : Math.min(doublings + 1, DOUBLINGS_MAX);
+        return new PreVoting(state(), expired, firstAttempt, attempt - firstAttempt + 1, next);
+    }
+
+    /** Returns the phase 1 that had timed out, if a late promise lets it continue. */
+    @Nullable
+    Preparing resumed() {
+        return expired != null && expired.ballot() == state().promised() && !expired.isStuck() ? expired : null;
+    }
+
+    @Override
+    void onPromise(PeerId from, Message.Promise promise) {
+        super.onPromise(from, promise);
+        if (expired != null) {
+            expired.onPromise(from, promise);
+        }
+    }
+
+    @Override
+    void forgotten(PeerId peer) {
+        if (expired != null) {
+            expired.forgotten(peer);
+        }
     }
 
     @Override
@@ -58,7 +97,10 @@ final class PreVoting extends Phase {
 
     @Override
     void onPollReply(PeerId from, Message.PollReply reply) {
-        if (reply.attempt() == attempt) {
+        if (Long.compareUnsigned(reply.attempt() - firstAttempt, attempt - firstAttempt) <= 0) {
+            if (reply.attempt() != attempt) {
+                state().delays().late();
+            }
             isAnswered = true;
             if (reply.granted()) {
                 granted.add(from);

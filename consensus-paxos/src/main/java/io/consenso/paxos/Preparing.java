@@ -23,10 +23,11 @@ final class Preparing extends Phase {
     private final Optional<Long> predecessor;
     private final Set<PeerId> asked = new HashSet<>();
     private final long timeoutNanos;
+    private final int doublings;
     private final long startedAt;
     private long askAgainAt;
 
-    /** When this ballot began, or an incomplete promise last grew. A new ballot would need all its parts again. */
+    /** When this ballot began, or a promise that it needed last grew. A new ballot would need all its parts again. */
     private long reportedAt;
 
     /**
@@ -51,6 +52,7 @@ final class Preparing extends Phase {
         startedAt = state.now();
         reportedAt = startedAt;
         timeoutNanos = state.delays().timeoutNanos();
+        doublings = state.delays().beginAttempt();
         prepare();
     }
 
@@ -82,8 +84,18 @@ final class Preparing extends Phase {
     }
 
     private long deadline() {
-        long waitsSince = hasQuorum() ? Math.max(reportedAt, learner.progressAt()) : reportedAt;
-        return waitsSince + timeoutNanos;
+        return hasQuorum()
+                ? Math.max(reportedAt, learner.progressAt()) + timeoutNanos
+                : reportedAt + (timeoutNanos << doublings);
+    }
+
+    /** Returns the pre-vote that follows the timeout of this ballot. */
+    PreVoting expire() {
+        if (hasQuorum()) {
+            return new PreVoting(state());
+        }
+        state().expired(ballot());
+        return new PreVoting(state(), this);
     }
 
     @Override
@@ -138,8 +150,10 @@ final class Preparing extends Phase {
 
     @Override
     void onPromise(PeerId from, Message.Promise promise) {
+        super.onPromise(from, promise);
         long missing = promises.missingFrom(from);
-        if (!promises.add(from, promise) && promises.missingFrom(from) > missing) {
+        boolean isNeeded = !hasQuorum();
+        if (promises.add(from, promise) ? isNeeded : promises.missingFrom(from) > missing) {
             reportedAt = state().now();
         }
         learner.knownAt(from, promise.chosen());

@@ -45,12 +45,13 @@ final class Proposer {
             } else if (leading.isStuck()) {
                 prepareAgain();
             } else {
+                state.delays().reset();
                 leading.tick();
             }
         } else if (phase instanceof Preparing preparing) {
             if (preparing.isStuck()) {
                 // A replica that fetches a snapshot cannot lead yet. Give another replica time for an election.
-                become(learner.fetch().isPresent() ? Following.withElectionTimeout(state) : new PreVoting(state));
+                become(learner.fetch().isPresent() ? Following.withElectionTimeout(state) : preparing.expire());
             } else {
                 preparing.tick();
             }
@@ -127,6 +128,10 @@ final class Proposer {
     /** Switches to the next phase if the current one is complete. */
     void proceed() {
         checkMayLead();
+        Preparing resumed = phase instanceof PreVoting waiting ? waiting.resumed() : null;
+        if (resumed != null) {
+            become(resumed);
+        }
         if (phase instanceof PreVoting preVoting && preVoting.isGranted()) {
             become(new Preparing(state, learner));
         } else if (phase instanceof Preparing preparing && preparing.isPrepared()) {
@@ -168,6 +173,7 @@ final class Proposer {
         }
         following.onLeaderContact(leader);
         duelsLost = 0;
+        state.delays().reset();
     }
 
     void onPoll(PeerId from, Poll poll) {

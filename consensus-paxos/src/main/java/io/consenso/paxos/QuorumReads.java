@@ -45,7 +45,8 @@ final class QuorumReads {
     QuorumReads(PaxosState state, Learner learner) {
         this.state = state;
         this.learner = learner;
-        nextProbe = state.nextRandom();
+        // The negative numbers belong to LossProbes.
+        nextProbe = state.nextRandom() >>> 2;
         quorums = state.quorums();
     }
 
@@ -54,6 +55,9 @@ final class QuorumReads {
     }
 
     void onProbe(PeerId from, ReadProbe probe) {
+        if (!state.probes().admits(probe)) {
+            return;
+        }
         state.sendAfterPersist(
                 from,
                 new ReadProbeReply(
@@ -61,6 +65,10 @@ final class QuorumReads {
     }
 
     void onReply(PeerId from, ReadProbeReply reply) {
+        if (!reply.countsInQuorum()) {
+            state.probes().onReply(from, reply);
+            return;
+        }
         learner.knownAt(from, reply.chosen());
         for (Round round : rounds) {
             if (round.probe == reply.probe()) {

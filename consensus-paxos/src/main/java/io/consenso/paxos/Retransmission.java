@@ -9,13 +9,12 @@ import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the proposals of one leader again that a voter has not voted for in time, one message after the other.
+ * Sends the lost proposals of one leader again, one message after the other. A proposal is lost if the voter has answered
+ * a later {@linkplain LossProbes probe}, but has not voted.
  *
- * <p>The repetitions come less and less often. The first one waits twice as long as the last vote of this voter took,
- * but at least a heartbeat interval.
+ * <p>The repetitions come less and less often until the voter votes, because it may be unable to store them.
  *
  * <p>Only a regular heartbeat resets the heartbeat timer, and only a repetition delays the next repetition. Otherwise
  * frequent reads would keep a lost proposal from being repeated.
@@ -35,18 +34,12 @@ final class Retransmission {
         this.replication = replication;
     }
 
-    /** Adapts the voter's interval to the time that its vote took. Call this before the vote is counted. */
+    /** Returns to the shortest interval if the voter can vote as far as the last repetition. */
     void beforeVote(PeerId voter, long slot) {
-        peers.get(voter).repeatAfterNanos = repeatAfterNanos(open.get(slot));
-    }
-
-    /**
-     * Returns twice the time that this vote took, but at least a heartbeat interval and at most an election timeout. On
-     * a slow link, a proposal is not lost just because a heartbeat interval has passed.
-     */
-    private long repeatAfterNanos(@Nullable Proposed voted) {
-        long took = voted == null ? 0 : state.now() - voted.atNanos();
-        return Math.min(Math.max(2 * took, state.heartbeatNanos()), state.electionTimeoutNanos());
+        Peer peer = peers.get(voter);
+        if (slot >= peer.repeatedTo) {
+            peer.repeatAfterNanos = state.heartbeatNanos();
+        }
     }
 
     /** Sends the next lost proposals at once if these votes show that the last ones have arrived. */
@@ -67,15 +60,39 @@ final class Retransmission {
     }
 
     /**
-     * Sends the proposals again that the voter has not voted for in time. The interval doubles until the voter votes.
+     * Sends lost proposals again, and probes for those that may be lost. Call this with each regular heartbeat. The reply
+     * to a probe counts only then, because it may arrive just before the votes of the same write.
      */
     void repeat(PeerId voter) {
         Peer peer = peers.get(voter);
-        long lostUntil = state.now() - peer.repeatAfterNanos;
-        if (peer.repeatedAt <= lostUntil) {
-            peer.lostUntil = lostUntil;
+        if (peer.probe != 0 && state.probes().isAnswered(voter, peer.probe)) {
+            peer.passedUntil = peer.probedUntil;
+            peer.probe = 0;
+        }
+        long dueUntil = state.now() - peer.repeatAfterNanos;
+        if (peer.repeatedAt <= dueUntil && peer.passedUntil != Long.MIN_VALUE) {
+            peer.lostUntil = Math.min(dueUntil, peer.passedUntil);
             repeatLost(voter);
         }
+        probe(voter, peer);
+    }
+
+    private void probe(PeerId voter, Peer peer) {
+        // A group whose votes are quick needs no probes.
+        long until = state.now() - state.heartbeatNanos() / 8;
+        if (open.all().stream().anyMatch(proposed -> lacksVote(proposed, voter, until))) {
+            long probe = state.probes().send(voter);
+            if (peer.probe == 0) {
+                peer.probe = probe;
+                peer.probedUntil = until;
+            }
+        }
+    }
+
+    private boolean lacksVote(Proposed proposed, PeerId voter, long madeUntil) {
+        return proposed.atNanos() <= madeUntil
+                && !proposed.votes().contains(voter)
+                && !witnesses.isHeld(proposed.entry(), voter);
     }
 
     /** Sends one message with lost proposals. */
@@ -85,9 +102,7 @@ final class Retransmission {
         long bytes = 0;
         for (Proposed proposed : open.all()) {
             Entry entry = proposed.entry();
-            if (proposed.atNanos() > peer.lostUntil
-                    || proposed.votes().contains(voter)
-                    || witnesses.isHeld(entry, voter)) {
+            if (!lacksVote(proposed, voter, peer.lostUntil)) {
                 continue;
             }
             bytes += entry.size();
@@ -98,6 +113,8 @@ final class Retransmission {
         }
         if (!entries.isEmpty()) {
             replication.sendAgain(voter, entries);
+            peer.probe = 0;
+            peer.passedUntil = Long.MIN_VALUE;
             peer.repeatedAt = state.now();
             peer.repeatedTo = entries.get(entries.size() - 1).index();
             peer.repeatAfterNanos = Math.min(peer.repeatAfterNanos * 2, state.electionTimeoutNanos());

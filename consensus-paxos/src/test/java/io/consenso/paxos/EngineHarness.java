@@ -219,6 +219,14 @@ final class EngineHarness {
         return ready;
     }
 
+    /** Polls and persists, and lets the peer answer the probes. So what it has not answered before is lost. */
+    Ready<Message> pollAndAnswerProbes(PeerId peer) {
+        Ready<Message> ready = pollAndPersist();
+        sent(ready, peer, Message.ReadProbe.class)
+                .forEach(probe -> receive(peer, new Message.ReadProbeReply(probe.probe(), 0, 0)));
+        return ready;
+    }
+
     /** Completes the pending write and returns the last slot that is known to be chosen. */
     long chosen() {
         pollAndPersist();

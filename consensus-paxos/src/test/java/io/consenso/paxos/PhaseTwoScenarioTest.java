@@ -102,7 +102,7 @@ class PhaseTwoScenarioTest {
         List<Entry> toN3 = new ArrayList<>(proposed(harness.propose("a").pollAndPersist(), N3));
         for (int i = 0; i < 30; i++) {
             harness.passTime(T / 10).receive(N2, new Message.HeartbeatReply(harness.ballot(), 0, 0, 0));
-            toN3.addAll(proposed(harness.propose("b" + i).pollAndPersist(), N3));
+            toN3.addAll(proposed(harness.propose("b" + i).pollAndAnswerProbes(N3), N3));
         }
         assertThat(toN3)
                 .filteredOn(entry -> entry.index() == 1)
@@ -122,7 +122,7 @@ class PhaseTwoScenarioTest {
         List<Entry> repeated = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             List<Entry> proposals =
-                    proposed(harness.passTime(T / 100).propose("b" + i).pollAndPersist(), N2);
+                    proposed(harness.passTime(T / 100).propose("b" + i).pollAndAnswerProbes(N2), N2);
             for (Entry entry : proposals) {
                 if (entry.index() == 1) {
                     repeated.add(entry);
@@ -146,7 +146,8 @@ class PhaseTwoScenarioTest {
         for (int i = 1; i <= 30; i++) {
             harness.propose("x".repeat(60)).pollAndPersist();
         }
-        List<Entry> repeated = proposed(harness.passTime(T / 2).pollAndPersist(), N2);
+        harness.passTime(T / 10).pollAndAnswerProbes(N2);
+        List<Entry> repeated = proposed(harness.passTime(T / 10).pollAndPersist(), N2);
         for (int i = 1; i < 30; i++) {
             assertThat(repeated).extracting(Entry::index).containsExactly((long) i);
             repeated =

@@ -9,11 +9,13 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an election in two steps. First, a pre-vote asks the voters whether this replica could win; it does not change
  * the term (9.6). If a majority agrees, the candidate starts a new term and requests votes (3.4). If the timeout ends
- * before a majority has answered, the candidate starts again with a pre-vote.
+ * before a majority has answered, the candidate starts again with a pre-vote. Late votes still count during that
+ * pre-vote, because the term is the same.
  *
  * <p>When the connection to its leader closes, a follower starts an <em>early</em> pre-vote after 1/64 to 1/16 of the
  * election timeout. If the leader is alive, the other voters refuse. Simultaneous candidates would split the votes, so
@@ -44,6 +46,11 @@ final class Candidate extends RaftRole {
     private final int electionsLost;
 
     private final Set<PeerId> granted = new HashSet<>();
+    private final Set<PeerId> answered = new HashSet<>();
+
+    /** The election of this term that has timed out before this pre-vote. */
+    private @Nullable Candidate expired;
+
     private long deadline;
     private boolean isRefused;
     private Optional<PeerId> predecessor = Optional.empty();
@@ -72,14 +79,19 @@ final class Candidate extends RaftRole {
 
     /** Starts again with a pre-vote, after a timeout. */
     Candidate retry() {
+        state().delays().timedOut(state().now() - deadline);
         Candidate next = preVote(state(), isPreVote ? electionsLost : electionsLost + 1);
         next.mustGiveWay = isPreVote ? mustGiveWay && !hasWithdrawn : next.electionsLost >= LOST_BEFORE_GIVING_WAY;
+        next.expired = isPreVote ? expired : this;
         return next;
     }
 
     private static Candidate preVote(RaftState state, int electionsLost) {
-        Candidate candidate =
-                new Candidate(state, true, electionsLost, state.delays().retryNanos());
+        Candidate candidate = new Candidate(
+                state,
+                true,
+                electionsLost,
+                state.delays().retryNanos() << state.delays().beginAttempt());
         candidate.granted.add(state.self());
         state.quorum().others().forEach(candidate::requestPreVote);
         return candidate;
@@ -119,7 +131,11 @@ final class Candidate extends RaftRole {
     }
 
     boolean isPreVote() {
-        return isPreVote;
+        return isPreVote && !hasWonLate();
+    }
+
+    private boolean hasWonLate() {
+        return expired != null && expired.hasMajority();
     }
 
     /** Returns the leader of the previous term, if it has asked for this election. */
@@ -128,6 +144,9 @@ final class Candidate extends RaftRole {
     }
 
     boolean hasMajority() {
+        if (hasWonLate()) {
+            return true;
+        }
         return !hasWithdrawn && state().quorum().isMajority(granted::contains);
     }
 
@@ -153,6 +172,9 @@ final class Candidate extends RaftRole {
 
     @Override
     void persisted() {
+        if (expired != null) {
+            expired.persisted();
+        }
         if (!isPreVote && state().isHardStateDurable()) {
             granted.add(state().self());
         }
@@ -161,6 +183,9 @@ final class Candidate extends RaftRole {
     @Override
     void forgotten(PeerId peer) {
         granted.remove(peer);
+        if (expired != null) {
+            expired.forgotten(peer);
+        }
     }
 
     /**
@@ -195,10 +220,18 @@ final class Candidate extends RaftRole {
     @Override
     void onPreVoteReply(PeerId from, Message.PreVoteReply reply) {
         count(isPreVote && reply.granted(), from);
+        // Replies carry no number. But of two replies during one attempt, one belongs to an earlier attempt.
+        if (!answered.add(from) && !isEarly) {
+            state().delays().late();
+        }
     }
 
     @Override
     void onVoteReply(PeerId from, Message.VoteReply reply) {
+        if (expired != null) {
+            state().delays().late();
+            expired.onVoteReply(from, reply);
+        }
         count(!isPreVote && reply.granted(), from);
         if (!isPreVote && !reply.granted() && !isRefused) {
             // The votes may be split, so retry soon, after a random pause. If another candidate has won, its first

@@ -33,6 +33,10 @@ final class PeerProgress {
     private long forgetAtNanos = Long.MAX_VALUE;
     private Mode mode = Mode.PROBE;
     private boolean isProbeSent;
+
+    /** Whether an empty append has followed the probe, to find out whether the probe is lost. */
+    private boolean isProbeChecked;
+
     private long match;
     private long next;
     private long sentCommit;
@@ -146,6 +150,7 @@ final class PeerProgress {
     void sent(long lastIndex, long bytes, long nowNanos) {
         if (mode == Mode.PROBE) {
             isProbeSent = true;
+            isProbeChecked = false;
             lastProgressAt = nowNanos;
             return;
         }
@@ -158,7 +163,7 @@ final class PeerProgress {
 
     /**
      * Returns whether the peer has made no progress for a heartbeat interval although it owes an answer. The last
-     * message must then be considered lost.
+     * message may be lost, or only slow.
      */
     boolean isStalled(long nowNanos) {
         boolean isWaiting = switch (mode) {
@@ -170,9 +175,9 @@ final class PeerProgress {
                 && nowNanos - lastProgressAt >= options.heartbeatInterval().toNanos();
     }
 
-    /** Allows the next probe and restarts the wait for an answer. */
+    /** Restarts the wait for an answer. The caller follows an unanswered probe with an empty append. */
     void retry(long nowNanos) {
-        isProbeSent = false;
+        isProbeChecked = isProbeSent;
         staleBelow = 0;
         lastProgressAt = nowNanos;
     }
@@ -180,6 +185,11 @@ final class PeerProgress {
     /** Records that the peer has all entries up to {@code index}. Returns false if this was known before. */
     boolean accepted(long index, long firstIndex, long nowNanos) {
         if (index <= match) {
+            if (mode == Mode.PROBE && isProbeChecked && index == next - 1) {
+                // The logs match, but the probe is lost. See mayRewindTo for a peer that keeps losing entries.
+                isProbeSent = false;
+                mode = next > rewoundTo ? Mode.REPLICATE : Mode.PROBE;
+            }
             return false;
         }
         match = index;

@@ -183,6 +183,7 @@ final class RaftState {
             }
             commitIndex = index;
             memberships.committedTo(index);
+            delays.reset();
         }
     }
 

@@ -282,7 +282,7 @@ final class Replication {
 
     /**
      * Handles the answer to a heartbeat. The peer is reachable, so an append that it has not answered for a heartbeat
-     * interval is lost and must be sent again. The answer says nothing about the peer's log.
+     * interval may be lost. An empty append finds that out, because the answer to a heartbeat says nothing about the log.
      */
     void answeredHeartbeat(PeerId from, long round) {
         PeerProgress peer = peers.get(from);
@@ -297,8 +297,8 @@ final class Replication {
         peer.retry(state.now());
         if (peer.mode() == PeerProgress.Mode.SNAPSHOT || isBehindLog(peer)) {
             offer(peer);
-        } else if (peer.mode() == PeerProgress.Mode.REPLICATE) {
-            // Ask whether the peer has the last entry that was sent. If not, its rejection tells where to continue.
+        } else {
+            // Ask whether the peer has the entry before the next one. Its answer tells where to continue.
             append(peer, List.of());
         }
     }

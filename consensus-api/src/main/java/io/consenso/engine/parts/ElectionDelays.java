@@ -5,11 +5,24 @@ package io.consenso.engine.parts;
 import io.consenso.Internal;
 import java.util.random.RandomGenerator;
 
-/** Draws the random delays before elections. Each call returns a new value. Not thread-safe. */
+/**
+ * Draws the random delays before elections. Each call returns a new value. Not thread-safe.
+ *
+ * <p>Elections back off while answers or timers are late, because more attempts would only add to the load. Silence is
+ * no such sign, so a group elects a leader soon after a partition ends.
+ */
 @Internal
 public final class ElectionDelays {
+    private static final int DOUBLINGS_MAX = 3;
+
+    /** This many attempts in a row with nothing late undo one doubling. */
+    private static final int ATTEMPTS_PER_HALVING = 8;
+
     private final long electionTimeoutNanos;
     private final RandomGenerator random;
+    private int doublings;
+    private int timelyAttempts;
+    private boolean isLate;
 
     /** Creates the delays for this election timeout. */
     public ElectionDelays(long electionTimeoutNanos, RandomGenerator random) {
@@ -36,5 +49,34 @@ public final class ElectionDelays {
      */
     public long earlyNanos() {
         return random.nextLong(electionTimeoutNanos / 64, electionTimeoutNanos / 16 + 1);
+    }
+
+    /** Records that an answer has arrived after the end of its attempt. */
+    public void late() {
+        isLate = true;
+    }
+
+    /** Records that the timer of an attempt has fired this long after its time. A long delay shows a starved processor. */
+    public void timedOut(long overdueNanos) {
+        isLate |= overdueNanos > electionTimeoutNanos / 8;
+    }
+
+    /** Begins an attempt. Returns how often to double its timeout: once more than before if something was late. */
+    public int beginAttempt() {
+        if (isLate) {
+            doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+            timelyAttempts = 0;
+        } else if (++timelyAttempts == ATTEMPTS_PER_HALVING) {
+            doublings = Math.max(doublings - 1, 0);
+            timelyAttempts = 0;
+        }
+        isLate = false;
+        return doublings;
+    }
+
+    /** Ends the back-off, because the group has a leader. */
+    public void reset() {
+        doublings = 0;
+        isLate = false;
     }
 }

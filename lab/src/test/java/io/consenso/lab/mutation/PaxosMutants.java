@@ -22,6 +22,7 @@ final class PaxosMutants {
                         snapshots(),
                         reads(),
                         transfers(),
+                        slowAnswers(),
                         MembershipMutants.paxos(),
                         RepairMutants.paxos(),
                         LeaseMutants.ofPaxos(),
@@ -663,7 +664,7 @@ final class PaxosMutants {
                         "quorum-read-answered-from-before-a-restart",
                         "A reply to a quorum read from before a restart does not answer a newer read.",
                         "QuorumReads",
-                        "nextProbe = state.nextRandom();",
+                        "nextProbe = state.nextRandom() >>> 2;",
                         "nextProbe = 0;",
                         "PaxosRareScenarioTest#anAnswerFromBeforeARestartGrantsNoQuorumRead"));
     }
@@ -676,5 +677,37 @@ final class PaxosMutants {
                 "if (state.mayLead() && state.chosen() >= request.watermark() && state.records().last() == request.last()) {",
                 "if (state.mayLead()) {",
                 "PaxosEngineContractTest#aLateRequestToTheSuccessorIsIgnored"));
+    }
+
+    private static List<Mutant> slowAnswers() {
+        return List.of(
+                mutant(
+                        "slow-proposal-is-repeated",
+                        "A timer alone never resends entries.",
+                        "Retransmission",
+                        "&& state.probes().isAnswered(voter, peer.probe)",
+                        "",
+                        "SlowAnswersTest#aProposalIsRepeatedOnlyAfterALaterProbeIsAnswered"),
+                mutant(
+                        "slow-promise-is-repeated",
+                        "A timer alone never resends entries.",
+                        "SentAnswers",
+                        "probes.isAnswered(from, answer.probe())",
+                        "true",
+                        "SlowAnswersTest#aLongPromiseIsRepeatedOnlyIfItIsLost"),
+                mutant(
+                        "slow-poll-reply-is-ignored",
+                        "An election counts late answers.",
+                        "PreVoting",
+                        "if (reply.granted())",
+                        "if (reply.granted() && reply.attempt() == attempt)",
+                        "SlowAnswersTest#anAnswerToAnEarlierPollCounts"),
+                mutant(
+                        "slow-promise-revives-an-overtaken-ballot",
+                        "A replica leads only under the ballot that it has promised.",
+                        "PreVoting",
+                        "&& expired.ballot() == state().promised()",
+                        "",
+                        "SlowAnswersTest#aLatePromiseDoesNotCountAfterAHigherBallot"));
     }
 }

@@ -31,6 +31,7 @@ final class RaftMutants {
                         reads(),
                         snapshots(),
                         transfers(),
+                        slowAnswers(),
                         MembershipMutants.raft(),
                         RepairMutants.raft(),
                         LeaseMutants.ofRaft(),
@@ -476,5 +477,30 @@ final class RaftMutants {
                 "&& state.log().last().equals(request.last())) {",
                 ") {",
                 "RaftEngineContractTest#aLateRequestToTheSuccessorIsIgnored"));
+    }
+
+    private static List<Mutant> slowAnswers() {
+        return List.of(
+                mutant(
+                        "slow-probe-is-repeated",
+                        "A timer alone never resends entries.",
+                        "PeerProgress",
+                        "isProbeChecked = isProbeSent;",
+                        "isProbeSent = false;",
+                        "SlowAnswersTest#aProbeIsRepeatedOnlyAfterALaterAppendIsAnswered"),
+                mutant(
+                        "slow-vote-is-ignored",
+                        "An election counts late answers.",
+                        "Candidate",
+                        "expired.onVoteReply(from, reply);",
+                        "",
+                        "SlowAnswersTest#aVoteCountsAfterTheTimeoutOfItsElection"),
+                mutant(
+                        "slow-pre-votes-never-back-off",
+                        "Elections back off while answers are late.",
+                        "Candidate",
+                        "<< state.delays().beginAttempt()",
+                        "",
+                        "SlowAnswersTest#preVotesBackOffWhileAnswersAreLateButNotInSilence"));
     }
 }

@@ -19,7 +19,7 @@ public sealed interface Message {
                 || this instanceof Promise
                 || this instanceof Accepted
                 || this instanceof HeartbeatReply
-                || this instanceof ReadProbeReply;
+                || (this instanceof ReadProbeReply answer && answer.probe() >= 0);
     }
 
     /** A range of slots. Both ends are included. */
@@ -185,7 +185,11 @@ public sealed interface Message {
     /** Refuses a {@link ReadIndexRequest}, because the sender is not the leader. */
     record ReadIndexRefused(long request) implements Message {}
 
-    /** Asks a voter, for a quorum read, how far the log may be chosen. */
+    /**
+     * Asks a voter, for a quorum read, how far the log may be chosen.
+     *
+     * @param probe negative if the sender only wants to know that its earlier messages are no longer on the way
+     */
     record ReadProbe(long probe) implements Message {}
 
     /**
