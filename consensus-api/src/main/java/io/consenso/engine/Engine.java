@@ -104,6 +104,16 @@ public interface Engine<M> {
     void disconnected(PeerId peer);
 
     /**
+     * Reports that a congested link explains why a peer was silent in this interval. If its last message arrived within the
+     * interval, the timeouts for that peer should count from the end of the interval. This is a hint: it must not extend a
+     * lease or confirm a read. Unlike other inputs, it precedes the {@link #tick} in which a timeout would end. By default,
+     * ignored.
+     *
+     * @param toNanos earlier than the time of the next tick
+     */
+    default void excuseSilence(PeerId peer, long fromNanos, long toNanos) {}
+
+    /**
      * Reports that the disk of this leader completes no write, while other replicas commit entries without it. Called
      * repeatedly as long as this is true. A leader whose disk hangs for as long as an election takes should hand over,
      * without a write of its own. By default, ignored.

@@ -112,6 +112,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public long congestionNanos(PeerId peer, long aliveWithinNanos) {
+        return transport.congestionNanos(peer, aliveWithinNanos);
+    }
+
+    @Override
     public boolean hasRoom(PeerId to, long frameBytes) {
         return transport.hasRoom(to, frameBytes);
     }

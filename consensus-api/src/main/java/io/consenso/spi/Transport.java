@@ -164,6 +164,17 @@ public interface Transport extends Closeable {
         return true;
     }
 
+    /**
+     * Returns how long a frame to this member and its answer now wait behind other bytes, in nanoseconds. Replicas do not
+     * take a silence that this delay explains for a failure. Never blocks. By default, 0: then long frames on a narrow link
+     * can cause elections.
+     *
+     * @param aliveWithinNanos the result is 0 unless bytes of the member have arrived within this time
+     */
+    default long congestionNanos(PeerId peer, long aliveWithinNanos) {
+        return 0;
+    }
+
     /** Returns how many frames this transport has dropped, for any reason and in both directions. By default, 0. */
     default long framesDropped() {
         return 0;

@@ -18,6 +18,10 @@ final class Following extends Phase {
     private Optional<PeerId> leader = Optional.empty();
     private boolean isLeaderHeard;
     private long heardAt;
+
+    /** The time of the last message of the leader, or the end of its excused silence. */
+    private long aliveAt;
+
     private long deadline;
 
     private Following(PaxosState state, long timeoutNanos) {
@@ -58,7 +62,7 @@ final class Following extends Phase {
     @Override
     boolean hasLiveLeaderOtherThan(PeerId asking) {
         return state().leaseGrant().excludes(asking, state().now())
-                || (isLeaderHeard && !isLeader(asking) && state().now() - heardAt < state().electionTimeoutNanos());
+                || (isLeaderHeard && !isLeader(asking) && state().now() - aliveAt < state().electionTimeoutNanos());
     }
 
     /** Returns the end of the election timeout, or of the leader's lease if that is later. */
@@ -76,7 +80,16 @@ final class Following extends Phase {
         }
         isLeaderHeard = true;
         heardAt = state().now();
+        aliveAt = heardAt;
         restartElectionTimer();
+    }
+
+    /** Postpones the election, unless the leader has said that it stops or its connection has closed. */
+    void excuseSilence(PeerId peer, long fromNanos, long toNanos) {
+        if (isLeaderHeard && isLeader(peer) && heardAt >= fromNanos && toNanos > aliveAt) {
+            deadline += deadline == Long.MAX_VALUE ? 0 : toNanos - aliveAt;
+            aliveAt = toNanos;
+        }
     }
 
     /** Restarts the election timer. Learners and witnesses have none. */

@@ -14,7 +14,9 @@ import io.consenso.paxos.internal.wire.Message;
 import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.spi.Entry;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -52,6 +54,9 @@ final class Leading extends Phase {
 
     /** The votes of this replica that are not durable yet: the number of the batch, and the slot. */
     private final LongPairs ownVotes = new LongPairs();
+
+    /** The end of the last excused silence of each peer. It only keeps this leader from stepping down. */
+    private final Map<PeerId, Long> excusedTo = new HashMap<>();
 
     /**
      * The last slot in which an earlier leader may have proposed. This leader proposes in all slots up to here before
@@ -299,7 +304,22 @@ final class Leading extends Phase {
             return false;
         }
         long timeout = state().electionTimeoutNanos();
-        return sinceLastTickNanos > timeout || !peers.isQuorumHeard(timeout);
+        return sinceLastTickNanos > timeout || !isQuorumAlive(timeout);
+    }
+
+    private boolean isQuorumAlive(long withinNanos) {
+        return peers.isQuorumHeard(withinNanos)
+                || state().now() - state().quorums().reachedForWrites(this::aliveAt) < withinNanos;
+    }
+
+    private long aliveAt(PeerId peer) {
+        return Math.max(peers.heardAt(peer), excusedTo.getOrDefault(peer, Long.MIN_VALUE));
+    }
+
+    void excuseSilence(PeerId peer, long fromNanos, long toNanos) {
+        if (peers.contains(peer) && peers.heardAt(peer) >= fromNanos) {
+            excusedTo.put(peer, toNanos);
+        }
     }
 
     /**

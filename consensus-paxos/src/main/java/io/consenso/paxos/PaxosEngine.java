@@ -224,6 +224,15 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     @Override
+    public void excuseSilence(PeerId peer, long fromNanos, long toNanos) {
+        if (proposer.phase() instanceof Leading leading) {
+            leading.excuseSilence(peer, fromNanos, toNanos);
+        } else if (proposer.phase() instanceof Following following) {
+            following.excuseSilence(peer, fromNanos, toNanos);
+        }
+    }
+
+    @Override
     public void disconnected(PeerId peer) {
         learner.disconnected(peer);
         proposer.phase().disconnected(peer);

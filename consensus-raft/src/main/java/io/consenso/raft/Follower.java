@@ -23,6 +23,10 @@ final class Follower extends RaftRole {
     private Optional<PeerId> leader = Optional.empty();
     private boolean isLeaderHeard;
     private long heardAt;
+
+    /** The time of the last message of the leader, or the end of its excused silence. */
+    private long aliveAt;
+
     private long deadline;
     private long acceptedTo = NOTHING;
 
@@ -67,7 +71,7 @@ final class Follower extends RaftRole {
 
     @Override
     boolean hasLiveLeader() {
-        return isLeaderHeard && state().now() - heardAt < state().electionTimeoutNanos();
+        return isLeaderHeard && state().now() - aliveAt < state().electionTimeoutNanos();
     }
 
     /** Returns the end of the election timeout. A replica that may not start an election needs no tick. */
@@ -86,7 +90,16 @@ final class Follower extends RaftRole {
         }
         isLeaderHeard = true;
         heardAt = state().now();
+        aliveAt = heardAt;
         restartElectionTimer();
+    }
+
+    /** Postpones the election, unless the leader has said that it stops or its connection has closed. */
+    void excuseSilence(PeerId peer, long fromNanos, long toNanos) {
+        if (isLeaderHeard && leader.equals(Optional.of(peer)) && heardAt >= fromNanos && toNanos > aliveAt) {
+            deadline = Math.max(deadline, toNanos + timeoutNanos);
+            aliveAt = toNanos;
+        }
     }
 
     /** Restarts the election timer, for example after this replica has granted a vote (3.4). */

@@ -13,7 +13,9 @@ import io.consenso.engine.parts.ReadRounds;
 import io.consenso.engine.parts.Window;
 import io.consenso.spi.Entry;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -35,7 +37,10 @@ final class Leader extends RaftRole {
     private final Optional<PeerId> self;
     private Quorum readQuorum;
 
-    /** A majority of {@code heardQuorum} has answered at {@code heardAt} or later. */
+    /** The end of the last excused silence of each peer. It only keeps this leader from stepping down. */
+    private final Map<PeerId, Long> excusedTo = new HashMap<>();
+
+    /** A majority of {@code heardQuorum} has answered or was excused at {@code heardAt} or later. */
     private @Nullable Quorum heardQuorum;
 
     private long heardAt;
@@ -105,9 +110,19 @@ final class Leader extends RaftRole {
         long timeout = state().electionTimeoutNanos();
         if (state().now() - heardAt >= timeout || !state().quorum().equals(heardQuorum)) {
             heardQuorum = state().quorum();
-            heardAt = replication.majorityReached(PeerProgress::heardAt, state().now());
+            heardAt = replication.majorityReached(this::aliveAt, state().now());
         }
         return sinceLastTickNanos > timeout || state().now() - heardAt >= timeout;
+    }
+
+    private long aliveAt(PeerProgress peer) {
+        return Math.max(peer.heardAt(), excusedTo.getOrDefault(peer.peer(), Long.MIN_VALUE));
+    }
+
+    void excuseSilence(PeerId id, long fromNanos, long toNanos) {
+        if (replication.peers().stream().anyMatch(peer -> peer.peer().equals(id) && peer.heardAt() >= fromNanos)) {
+            excusedTo.put(id, toNanos);
+        }
     }
 
     void tick() {

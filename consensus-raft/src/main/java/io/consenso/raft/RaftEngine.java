@@ -222,6 +222,15 @@ final class RaftEngine implements Engine<Message> {
     }
 
     @Override
+    public void excuseSilence(PeerId peer, long fromNanos, long toNanos) {
+        if (role instanceof Leader leader) {
+            leader.excuseSilence(peer, fromNanos, toNanos);
+        } else if (role instanceof Follower follower) {
+            follower.excuseSilence(peer, fromNanos, toNanos);
+        }
+    }
+
+    @Override
     public void disconnected(PeerId peer) {
         role.disconnected(peer);
     }

@@ -84,6 +84,11 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     }
 
     @Override
+    public void excuseSilence(PeerId peer, long fromNanos, long toNanos) {
+        inner().excuseSilence(peer, fromNanos, toNanos);
+    }
+
+    @Override
     public void disconnected(PeerId peer) {
         inner().disconnected(peer);
     }

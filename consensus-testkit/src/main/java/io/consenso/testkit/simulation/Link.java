@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,12 @@ final class Link {
     /** Incremented to stop earlier flapping. */
     int flapping;
 
+    /** The frames in transit that the bandwidth delays, in the order in which they leave. */
+    private final Queue<Delayed> delayed = new ArrayDeque<>();
+
+    /** @param answersAt a frame that the other side has sent at this time had arrived when this one was sent */
+    private record Delayed(long sentAt, long answersAt, long leftAt, long arrivesAt) {}
+
     Link(SimulatedNode from, SimulatedNode to, RandomGenerator random) {
         this.from = from;
         this.to = to;
@@ -53,6 +61,36 @@ final class Link {
     long transmit(long now, int bytes, LinkOptions options) {
         freeAt = Math.max(now, freeAt) + (long) (bytes * 1e9 / options.bytesPerSecond());
         return freeAt;
+    }
+
+    /** Records a frame that is sent now, and cannot leave at once. */
+    void addDelayed(long now, long left, long arrival, Link back) {
+        dropArrived(now);
+        delayed.add(new Delayed(now, now - back.waitNanos(now), left, arrival));
+    }
+
+    /** Returns how long the frame that arrives next has waited for the bandwidth. */
+    long waitNanos(long now) {
+        dropArrived(now);
+        Delayed next = delayed.peek();
+        return next == null ? 0 : Math.min(now, next.leftAt) - next.sentAt;
+    }
+
+    /** Returns {@link #waitNanos}, plus the wait of the frames that the next one may answer. */
+    long roundTripWaitNanos(long now) {
+        dropArrived(now);
+        Delayed next = delayed.peek();
+        return next == null ? 0 : Math.min(now, next.leftAt) - next.answersAt;
+    }
+
+    private void dropArrived(long now) {
+        while (!delayed.isEmpty() && delayed.element().arrivesAt < now) {
+            delayed.remove();
+        }
+    }
+
+    boolean isBlocked(long now) {
+        return cut || clogUntil > now;
     }
 
     long arrival(long left, LinkOptions options) {
@@ -102,6 +140,7 @@ final class Link {
     void reconnect() {
         lastArrival = 0;
         freeAt = 0;
+        delayed.clear();
     }
 
     boolean happens(double share) {

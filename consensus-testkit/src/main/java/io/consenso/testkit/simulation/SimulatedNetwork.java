@@ -295,7 +295,11 @@ public final class SimulatedNetwork {
         }
         queued += link.isBusy(simulation.now()) ? 1 : 0;
         long left = link.transmit(simulation.now(), frame.length(), how);
-        launch(link, group, frame, traced, link.arrival(left, how));
+        long arrival = link.arrival(left, how);
+        if (left > simulation.now()) {
+            link.addDelayed(simulation.now(), left, arrival, link(to, from));
+        }
+        launch(link, group, frame, traced, arrival);
         if (link.happens(how.duplication())) {
             launch(link, group, frame, traced, link.arrival(left, how));
         }
@@ -303,6 +307,18 @@ public final class SimulatedNetwork {
             long late = SimulatedTime.uniform(link.random, 0, how.replayWithin().toNanos());
             launch(link, group, frame, traced, link.arrival(left, how.withInOrder(false)) + late);
         }
+    }
+
+    /** As with TCP, a backlog moves only while the other process runs and both directions work. */
+    long congestionNanos(SimulatedNode self, PeerId peer) {
+        SimulatedNode other = simulation.find(peer);
+        if (other == null || !other.isUp() || other.isPaused()) {
+            return 0;
+        }
+        long now = simulation.now();
+        Link out = link(self, other);
+        Link in = link(other, self);
+        return out.isBlocked(now) || in.isBlocked(now) ? 0 : Math.max(out.waitNanos(now), in.roundTripWaitNanos(now));
     }
 
     void delivered(Link link, Bytes frame, @Nullable TracedFrame traced) {

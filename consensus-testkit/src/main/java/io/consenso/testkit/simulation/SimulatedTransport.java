@@ -100,6 +100,12 @@ final class SimulatedTransport implements Transport {
         network.depart(process.node, to, group, frame.toBytes());
     }
 
+    /** Simulated bytes flow without gaps, so only those that arrive at this moment count. */
+    @Override
+    public long congestionNanos(PeerId peer, long aliveWithinNanos) {
+        return closed ? 0 : network.congestionNanos(process.node, peer);
+    }
+
     @Override
     public void close() {
         if (!closed && process.isAlive()) {

@@ -383,6 +383,13 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public long congestionNanos(PeerId peer, long aliveWithinNanos) {
+        Link link = link(peer);
+        Connection connection = link == null ? null : link.connection();
+        return connection == null ? 0 : connection.congestionNanos(aliveWithinNanos);
+    }
+
+    @Override
     public boolean hasRoom(PeerId to, long frameBytes) {
         Link link = link(to);
         Connection connection = link == null ? null : link.connection();

@@ -400,7 +400,7 @@ final class PaxosMutants {
                         "leader-check-left-out",
                         "A leader that does not hear from a quorum steps down.",
                         "Leading",
-                        "return sinceLastTickNanos > timeout || !peers.isQuorumHeard(timeout);",
+                        "return sinceLastTickNanos > timeout || !isQuorumAlive(timeout);",
                         "return false;",
                         "PartitionScenarioTest#p23_aLeaderThatReceivesNothingStepsDown"));
     }

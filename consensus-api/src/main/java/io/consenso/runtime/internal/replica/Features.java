@@ -146,6 +146,7 @@ final class Features {
                 restoredLog,
                 bootstrap,
                 new RemovalNotices(loop),
+                new CongestionWatch(loop),
                 clientNotices,
                 snapshots.demand(),
                 snapshots.exchange(),

@@ -104,6 +104,9 @@ public abstract class LoopTask {
     /** Runs before the engine gets the time and the inputs. Deadlines and inputs have not activated any task yet. */
     protected void beforeInputs() {}
 
+    /** Runs before the engine gets this time, also if a deadline has just activated this task. */
+    protected void beforeTick(long nowNanos) {}
+
     /** Runs after the inputs. What it proposes precedes the waiting commands. */
     protected void beforeProposals(long nowNanos) {}
 

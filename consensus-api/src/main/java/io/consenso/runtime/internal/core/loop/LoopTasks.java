@@ -66,12 +66,15 @@ final class LoopTasks {
         areDeadlinesStale = true;
     }
 
-    /** Activates the tasks that have reached a deadline. */
+    /** Activates the tasks that have reached a deadline, and runs the step before the tick. */
     void activateDue(long nowNanos) {
         if (nowNanos >= firstDueAt) {
             for (int i = 0; i < all.length; i++) {
                 activate(nowNanos >= dueAt[i] ? 1 << i : 0);
             }
+        }
+        for (int i = nextActive(0); i < all.length; i = nextActive(i + 1)) {
+            all[i].beforeTick(nowNanos);
         }
     }
 

@@ -44,6 +44,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final SendQueue outbox;
     private final Heartbeat heartbeat;
     private final FrameReader.Gate gate;
+    private final @Nullable FrameReader reader;
+    private final CongestionMeter congestion;
 
     /** Null unless the other side is a client. */
     private final @Nullable ClientFlow flow;
@@ -73,7 +75,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             gate = new MemberGate(endpoint.memory());
             endpoint.connections().addMember(channel);
         }
-        FrameReader reader = channel.pipeline().get(FrameReader.class);
+        congestion = new CongestionMeter(System::nanoTime, outbox::queueHeartbeat);
+        reader = channel.pipeline().get(FrameReader.class);
         if (reader != null) {
             reader.setGate(gate);
         }
@@ -156,6 +159,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Any thread. */
+    public long congestionNanos(long aliveWithinNanos) {
+        return congestion.delayNanos(aliveWithinNanos);
+    }
+
+    /** Any thread. */
     void close() {
         channel.close();
     }
@@ -216,6 +224,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private boolean onHeartbeat(ReceivedFrame frame) {
         if (frame.isPing()) {
             outbox.answerPing();
+        } else if (!isLossless()) {
+            congestion.onHeartbeat(frame.payload());
         }
         return true;
     }
@@ -250,6 +260,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
         framesInPass = 0;
         heartbeat.onData();
+        if (reader != null && !isLossless()) {
+            congestion.onRead(reader.isInRecord());
+        }
     }
 
     @Override

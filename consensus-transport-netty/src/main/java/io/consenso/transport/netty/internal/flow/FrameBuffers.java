@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty.internal.flow;
 
+import io.consenso.Bytes;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MemoryBudget.Account;
 import io.consenso.transport.netty.internal.wire.WireFormat;
@@ -127,6 +128,19 @@ public final class FrameBuffers {
         own.target = null;
         append(own);
         return true;
+    }
+
+    /** Adds a heartbeat if there is room. It does not count as a frame. */
+    void addHeartbeat(Bytes payload) {
+        ByteBuf record = WireFormat.heartbeat(channel.alloc(), payload);
+        Account account = tryAcquire(record.capacity());
+        if (account == null) {
+            record.release();
+            return;
+        }
+        Buffer own = new Buffer(record, record.capacity(), account);
+        own.target = null;
+        append(own);
     }
 
     private synchronized boolean addShort(String group, Frame frame, int frameBytes) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty.internal.flow;
 
+import io.consenso.Bytes;
 import io.consenso.spi.Frame;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.internal.flow.FrameBuffers.Buffer;
@@ -89,6 +90,12 @@ public final class SendQueue {
         }
         wakeUp();
         return true;
+    }
+
+    /** Queues a heartbeat with this payload behind all frames, or drops it if the queue is full. Event loop. */
+    public void queueHeartbeat(Bytes payload) {
+        waiting.addHeartbeat(payload);
+        wakeUp();
     }
 
     /** Sends a heartbeat, unless other bytes are on their way. So heartbeats never pile up. Event loop. */

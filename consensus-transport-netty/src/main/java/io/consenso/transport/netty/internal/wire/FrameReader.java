@@ -91,6 +91,11 @@ public final class FrameReader extends ChannelInboundHandlerAdapter {
         return gate.readBytesMax();
     }
 
+    /** Returns whether only a part of a record has arrived. */
+    public boolean isInRecord() {
+        return state == State.BODY || prefixFilled > 0;
+    }
+
     /** Asks the gate again, and continues with the bytes that wait. Must run on the event loop. */
     public void resume(ChannelHandlerContext ctx) {
         try {

@@ -128,6 +128,10 @@ public final class WireFormat {
         return record(allocator, HEARTBEAT);
     }
 
+    public static ByteBuf heartbeat(ByteBufAllocator allocator, Bytes payload) {
+        return record(allocator, Bytes.concat(List.of(HEARTBEAT, payload)));
+    }
+
     public static ByteBuf ping(ByteBufAllocator allocator) {
         return record(allocator, PING);
     }
