@@ -36,6 +36,7 @@ class PackageLineTest {
             "io.consenso.internal.calls",
             "io.consenso.internal.codec",
             "io.consenso.internal.disk",
+            "io.consenso.internal.flow",
             "io.consenso.internal.json",
             "io.consenso.internal.metrics",
             "io.consenso.internal.query",

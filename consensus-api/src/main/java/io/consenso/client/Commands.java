@@ -9,6 +9,7 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.internal.codec.DownConversion;
+import io.consenso.internal.flow.SendQueue;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientCommands;
@@ -18,7 +19,7 @@ import io.consenso.runtime.proto.ClientResult;
 import io.consenso.runtime.proto.ClientResults;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.OpenedSession;
-import java.util.ArrayDeque;
+import io.consenso.runtime.proto.RefusedCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class Commands {
     private final VersionCheck versions;
     private final Backoff opening = Backoff.ofRequest();
     private final Backoff inquiry = Backoff.ofRequest();
-    private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
+    private final SendQueue<Pending> unsent;
     private final Window<Pending> sent = new Window<>();
 
     private OpenSession open;
@@ -50,11 +51,12 @@ final class Commands {
     private boolean isClosing;
     private long openId;
     private long usedAtNanos;
+    private long applyNanos;
     private int attempt;
     private volatile long index;
 
     /** A command without a reply. */
-    private final class Pending extends Request<Bytes> {
+    private final class Pending extends Request<Bytes> implements SendQueue.Item {
         private Bytes command;
         private final int version;
 
@@ -63,6 +65,14 @@ final class Commands {
 
         /** Waits here if it arrives before the results of earlier commands. */
         private @Nullable ClientResult result;
+
+        /** Whether all its copies have the token of the session, so that a refusal covers them. */
+        private boolean isRefusable = true;
+
+        private @Nullable String refusal;
+
+        /** Sent commands expire in order, so a renewal takes the deadline of those that it has passed. */
+        private long expiresAtNanos;
 
         Pending(Bytes command, int version, long deadlineNanos) {
             super(command.length(), true, deadlineNanos);
@@ -80,13 +90,34 @@ final class Commands {
             return true;
         }
 
+        @Override
+        public int bytes() {
+            return bytes;
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return deadlineNanos;
+        }
+
+        @Override
+        public boolean isRenewal() {
+            return isRenewal;
+        }
+
+        boolean hasOutcome() {
+            return result != null || refusal != null;
+        }
+
         void fail(ConsensusException failure) {
             completions.add(this, null, failure);
         }
 
         /** Ends with the result. If there is none, the outcome is unknown for this reason. */
         void finish(String reason) {
-            if (result == null) {
+            if (refusal != null) {
+                fail(new ConsensusException.Overloaded(refusal));
+            } else if (result == null) {
                 fail(new ConsensusException.OutcomeUnknown(reason));
             } else if (result.getTooLong()) {
                 fail(new ConsensusException.OutcomeUnknown("applied, but its reply is longer than a frame"));
@@ -102,6 +133,7 @@ final class Commands {
     Commands(Routes routes, Completions completions, ClientOptions options, RandomGenerator random) {
         this.routes = routes;
         this.completions = completions;
+        unsent = new SendQueue<>(options.requestTimeout().toNanos());
         versions = new VersionCheck(routes);
         open = OpenSession.newBuilder()
                 .setNonceHigh(random.nextLong())
@@ -125,6 +157,10 @@ final class Commands {
     }
 
     private void add(Pending command, long nowNanos) {
+        if (isOpen && unsent.refuses(command, nowNanos)) {
+            command.fail(unsent.refusal(nowNanos));
+            return;
+        }
         // The outcome of a command in an expired session would be unknown.
         if (isIdle() && (!isOpen || (nowNanos - usedAtNanos) / 1_000_000 > open.getTtlMillis() / 2)) {
             reopen();
@@ -187,25 +223,39 @@ final class Commands {
         if (sent.isEmpty()) {
             inquiry.restart(nowNanos);
         }
-        long first = sent.end();
-        while (!unsent.isEmpty() && !awaitsVersion(unsent.element())) {
-            Pending next = unsent.remove();
-            if (!versions.allows(next.version)) {
-                next.fail(versions.refusal(next.version));
+        while (unsent.beginBatch(nowNanos)) {
+            long first = sent.end();
+            boolean awaitsVersion = !fillBatch();
+            unsent.endBatch(sent.end(), nowNanos);
+            sendFrom(first, nowNanos);
+            if (awaitsVersion) {
+                versions.ask(nowNanos);
+                return;
+            }
+        }
+    }
+
+    /** Numbers the commands that the window has room for. Returns false if one must wait for the version of the group. */
+    private boolean fillBatch() {
+        for (Pending next = unsent.next(); next != null; next = unsent.next()) {
+            if (awaitsVersion(next)) {
+                return false;
+            } else if (!versions.allows(next.version)) {
+                unsent.remove().fail(versions.refusal(next.version));
             } else if (next.bytes <= session.getCommandBytesMax()) {
                 if (needsConversion(next)) {
                     next.command = DownConversion.convert(next.command);
                 }
+                next.expiresAtNanos = unsent.firstDeadline(next.deadlineNanos);
+                unsent.take();
                 sent.add(next);
             } else {
-                next.fail(new ConsensusException.TooLarge("a command of " + next.bytes + " bytes, at most "
-                        + session.getCommandBytesMax() + " are accepted"));
+                unsent.remove()
+                        .fail(new ConsensusException.TooLarge("a command of " + next.bytes + " bytes, at most "
+                                + session.getCommandBytesMax() + " are accepted"));
             }
         }
-        sendFrom(first);
-        if (!unsent.isEmpty()) {
-            versions.ask(nowNanos);
-        }
+        return true;
     }
 
     /** Later commands wait behind such a one, so that they keep their order. */
@@ -220,18 +270,18 @@ final class Commands {
     /** Asks for late results instead of repeating the commands, so that a slow group does not log them twice. */
     private void inquire(long nowNanos) {
         if (!sent.isEmpty() && inquiry.tryNow(nowNanos)) {
-            send(sent.end(), List.of());
+            send(sent.end(), List.of(), nowNanos);
             routes.search(nowNanos);
         }
     }
 
-    private void sendFrom(long first) {
+    private void sendFrom(long first, long nowNanos) {
         List<ByteString> batch = new ArrayList<>();
         long bytes = 0;
         for (long sequence = first; sequence < sent.end(); sequence++) {
             Bytes command = sent.get(sequence).command;
             if (!batch.isEmpty() && bytes + command.length() + LENGTH_BYTES > session.getBatchBytesMax()) {
-                send(sequence - batch.size(), batch);
+                send(sequence - batch.size(), batch, nowNanos);
                 batch.clear();
                 bytes = 0;
             }
@@ -239,11 +289,11 @@ final class Commands {
             bytes += command.length() + LENGTH_BYTES;
         }
         if (!batch.isEmpty()) {
-            send(sent.end() - batch.size(), batch);
+            send(sent.end() - batch.size(), batch, nowNanos);
         }
     }
 
-    private void send(long first, List<ByteString> batch) {
+    private void send(long first, List<ByteString> batch, long nowNanos) {
         ClientCommands.Builder commands = ClientCommands.newBuilder()
                 .setSession(session.getSession())
                 .setNonceHigh(open.getNonceHigh())
@@ -251,14 +301,26 @@ final class Commands {
                 .setFirstSequence(first)
                 .setAttempt(attempt)
                 .setReportsLosses(true)
+                .setToken(session.getToken())
+                .setSheds(unsent.shedding(nowNanos).isPresent())
                 .addAllCommands(batch);
+        long leftNanos = 0;
+        for (long sequence = first; sequence < first + batch.size(); sequence++) {
+            Pending pending = sent.get(sequence);
+            leftNanos = Math.max(leftNanos, pending.deadlineNanos - nowNanos);
+            if (pending.isRenewal) {
+                commands.setRenewsLease(true);
+            }
+        }
+        commands.setTimeoutMillis((int) Math.min(Integer.MAX_VALUE, leftNanos / 1_000_000 + 1));
         routes.send(leader.orElseThrow(), ClientRequest.newBuilder().setCommands(commands));
     }
 
     private void resend(long nowNanos) {
         attempt++;
         inquiry.restart(nowNanos);
-        sendFrom(sent.first());
+        unsent.forget(sent.first());
+        sendFrom(sent.first(), nowNanos);
     }
 
     void receive(PeerId from, ClientReply reply, long nowNanos) {
@@ -269,6 +331,8 @@ final class Commands {
         boolean answersOpen = !isOpen && reply.getId() == openId;
         if (reply.hasResults() && reply.getResults().getSession() == session.getSession()) {
             onResults(reply.getResults(), nowNanos);
+        } else if (reply.hasRefused() && reply.getRefused().getToken() == session.getToken()) {
+            onRefused(reply.getRefused(), nowNanos);
         } else if (reply.hasReopen() && isOpen) {
             reopen();
         } else if (answersOpen && reply.hasOpened()) {
@@ -288,10 +352,30 @@ final class Commands {
         if (opened.getSession() != session.getSession()) {
             finishBelow(sent.end(), "the session expired before the reply arrived");
         }
+        if (opened.getToken() != session.getToken()) {
+            for (long sequence = sent.first(); sequence < sent.end(); sequence++) {
+                sent.get(sequence).isRefusable = false;
+                sent.get(sequence).refusal = null;
+            }
+        }
+        unsent.setTimes(applyNanos, opened.getCommitNanos());
         session = opened;
         isOpen = true;
         usedAtNanos = nowNanos;
         resend(nowNanos);
+    }
+
+    private void onRefused(RefusedCommands refused, long nowNanos) {
+        long end = Math.min(sent.end(), refused.getEndSequence());
+        for (long sequence = Math.max(sent.first(), refused.getFirstSequence()); sequence < end; sequence++) {
+            if (sent.get(sequence).isRefusable) {
+                sent.get(sequence).refusal = ForeignText.line(refused.getReason());
+            }
+        }
+        finishBelow(0, "");
+        if (sent.first() >= end) {
+            unsent.answered(end, nowNanos);
+        }
     }
 
     private void onResults(ClientResults results, long nowNanos) {
@@ -304,6 +388,13 @@ final class Commands {
             }
         }
         finishBelow(results.getStoredFrom(), "applied, but its reply is no longer stored");
+        if (results.getResultsCount() > 0) {
+            applyNanos = results.getApplyNanos();
+            unsent.setTimes(applyNanos, results.getCommitNanos());
+        }
+        unsent.answered(
+                sent.first() > before ? sent.first() : results.getFirstSequence() + results.getResultsCount(),
+                nowNanos);
         if (sent.first() > before) {
             usedAtNanos = nowNanos;
             inquiry.restart(nowNanos);
@@ -312,7 +403,7 @@ final class Commands {
             resend(nowNanos);
         } else if (isOpen && showsLoss(results)) {
             attempt++;
-            send(sent.end(), List.of());
+            send(sent.end(), List.of(), nowNanos);
         }
     }
 
@@ -326,17 +417,19 @@ final class Commands {
 
     /** Completes the first commands as far as they have results. Those below this number fail if they have none. */
     private void finishBelow(long sequence, String reason) {
-        while (!sent.isEmpty() && (sent.first() < sequence || sent.get(sent.first()).result != null)) {
+        while (!sent.isEmpty()
+                && (sent.first() < sequence || sent.get(sent.first()).hasOutcome())) {
             sent.removeFirst().finish(reason);
         }
     }
 
     private void expire(long nowNanos) {
-        while (!sent.isEmpty() && sent.get(sent.first()).deadlineNanos - nowNanos <= 0) {
+        while (!sent.isEmpty() && sent.get(sent.first()).expiresAtNanos - nowNanos <= 0) {
             finishBelow(sent.first() + 1, "no reply from the group before the deadline");
         }
-        while (!unsent.isEmpty() && unsent.element().deadlineNanos - nowNanos <= 0) {
-            unsent.remove().fail(routes.unanswered());
+        SendQueue.Refused<Pending> refused = unsent.shed(nowNanos, isOpen);
+        if (refused != null) {
+            refused.items().forEach(command -> command.fail(refused.overload().orElseGet(routes::unanswered)));
         }
     }
 

@@ -10,7 +10,9 @@ public enum Metric {
     STATE_BYTES(Kind.GAUGE, "state.bytes", "The size of the state in RocksDB, or else of the newest snapshot"),
     CONSUMER_LAG(Kind.GAUGE, "consumer.lag", "Log entries from the slowest named consumer to the newest event"),
     REJECTIONS(Kind.COUNTER, "rejections", "Commands whose callers this replica has told of a rejection"),
-    REFUSALS(Kind.COUNTER, "refusals", "Requests that this replica has refused at once"),
+    REFUSALS(Kind.COUNTER, "refusals", "Requests that this replica has refused at once, or has shed"),
+    SHEDDING_COMMANDS(
+            Kind.GAUGE, "shedding.commands", "Commands completed per second while others are shed, or else 0"),
     TIMERS(Kind.GAUGE, "timers", "Timers that have not fired, with those of leases"),
     TIMER_FAILURES(Kind.COUNTER, "timer.failures", "Timers whose command has thrown on this replica"),
     FEED_BYTES(Kind.GAUGE, "feed.bytes", "The events that this replica keeps, in the heap and on disk"),

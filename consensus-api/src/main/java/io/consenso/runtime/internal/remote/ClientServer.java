@@ -15,7 +15,9 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.Admission;
+import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.core.request.Read;
+import io.consenso.runtime.internal.core.request.RefusalFence;
 import io.consenso.runtime.internal.core.request.RemoteSessions;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -264,24 +266,26 @@ public final class ClientServer implements Transport.Receiver {
             return;
         }
         sessions.awaitOpening(from, request.getId(), open);
-        intake.order(from, CommandBlock.open(open), release.get());
+        intake.order(from, ClientBlock.withoutDeadline(CommandBlock.open(open), release.get()));
     }
 
     private void order(PeerId from, Bytes frame, Runnable release) throws MalformedFrameException {
-        Optional<CommandBlock> block = Optional.empty();
+        Optional<ClientBlock> block = Optional.empty();
         try {
-            block = accept(from, CommandsFrame.parse(frame, requestBytesMax));
+            block = accept(from, CommandsFrame.parse(frame, requestBytesMax), release);
         } finally {
-            block.ifPresentOrElse(accepted -> intake.order(from, accepted, release), release);
+            block.ifPresentOrElse(accepted -> intake.order(from, accepted), release);
         }
     }
 
-    private Optional<CommandBlock> accept(PeerId from, CommandsFrame frame) throws MalformedFrameException {
+    private Optional<ClientBlock> accept(PeerId from, CommandsFrame frame, Runnable release)
+            throws MalformedFrameException {
         ClientRequest request = frame.request();
         ClientCommands sent = request.getCommands();
+        RefusalFence fence = sessions.fenceOfOwner(from, sent);
         if (isRedirected(from, request)) {
             return Optional.empty();
-        } else if (!acceptsCommands() || !sessions.isOwner(from, sent)) {
+        } else if (!acceptsCommands() || fence == null) {
             sessions.askToReopen(from);
             return Optional.empty();
         } else if (frame.count() > context.options().batchBytesMax()) {
@@ -301,8 +305,11 @@ public final class ClientServer implements Transport.Receiver {
         if (frame.count() > 0) {
             sessions.arrived(sent.getSession(), sent.getFirstSequence());
         }
-        return Optional.of(CommandBlock.of(
-                sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
+        CommandBlock block = CommandBlock.of(
+                sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded);
+        long deadline = context.host().nanoTime() + Integer.toUnsignedLong(sent.getTimeoutMillis()) * 1_000_000;
+        return Optional.of(new ClientBlock(
+                block, sent.getToken() == 0 ? null : fence, deadline, sent.getRenewsLease(), sent.getSheds(), release));
     }
 
     private CompletableFuture<CallAnswer> execute(

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.remote;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.Admission;
+import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Format;
@@ -34,32 +35,31 @@ final class CommandIntake {
         checking = admission.map(check -> new Checking(check, context.host().lane(context.name() + "-decode")));
     }
 
-    /** Takes a valid block. Runs {@code release} when it does not wait any more. */
-    void order(PeerId client, CommandBlock block, Runnable release) {
+    void order(PeerId client, ClientBlock block) {
         if (checking.isEmpty()) {
-            loop.order(block, release);
-        } else if (!trySubmit(checking.get(), client, block, release)) {
-            release.run();
+            loop.order(block);
+        } else if (!trySubmit(checking.get(), client, block)) {
+            block.release().run();
         }
     }
 
-    private synchronized boolean trySubmit(Checking check, PeerId client, CommandBlock block, Runnable release) {
+    private synchronized boolean trySubmit(Checking check, PeerId client, ClientBlock block) {
         if (!isClosed) {
-            check.lane().execute(() -> orderChecked(check.admission(), client, block, release));
+            check.lane().execute(() -> orderChecked(check.admission(), client, block));
         }
         return !isClosed;
     }
 
-    private void orderChecked(Admission admission, PeerId client, CommandBlock block, Runnable release) {
+    private void orderChecked(Admission admission, PeerId client, ClientBlock block) {
         Optional<CommandBlock> checked = Optional.empty();
         try {
             replica.ability().beginDecoding();
-            checked = isClosed ? Optional.empty() : Optional.of(check(admission, block));
+            checked = isClosed ? Optional.empty() : Optional.of(check(admission, block.block()));
         } catch (MalformedFrameException e) {
             loop.router().droppedInvalid(client, e);
         } finally {
             replica.ability().endDecoding();
-            checked.ifPresentOrElse(accepted -> loop.order(accepted, release), release);
+            checked.ifPresentOrElse(accepted -> loop.order(block.with(accepted)), block.release());
         }
     }
 

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.ForeignText;
 import io.consenso.Health;
+import io.consenso.internal.flow.Capacity;
 import io.consenso.runtime.internal.archive.Archiver;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Storage;
@@ -44,7 +45,11 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
 
     /** Returns what an operator should know even if the replica is ready. */
     Optional<String> allAdvice() {
-        return joined(joined(advice.get(), context.problems().warnings()), ofFeatures());
+        return joined(joined(advice.get(), context.problems().warnings()), joined(ofFeatures(), shedding()));
+    }
+
+    private Optional<String> shedding() {
+        return parts.loop.batcher().shedding().map(Capacity::describe);
     }
 
     /** Adds the holds of a ready replica, because the status for remote clients has no field for them. */

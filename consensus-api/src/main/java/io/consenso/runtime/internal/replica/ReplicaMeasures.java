@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.replica;
 
 import io.consenso.ReplicatedState;
+import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.internal.metrics.ReplicaFigures;
@@ -43,6 +44,8 @@ final class ReplicaMeasures extends ReplicaFigures {
                 (double) parts.features.effects.consumers().positions().lag();
             case REJECTIONS -> counts.rejections().doubleValue();
             case REFUSALS -> counts.refusals().doubleValue();
+            case SHEDDING_COMMANDS ->
+                parts.loop.batcher().shedding().map(Capacity::perSecond).orElse(0.0);
             case TIMERS -> (double) parts.features.effects.timers().timers().count();
             case TIMER_FAILURES ->
                 (double) parts.features.effects.timers().failures().count();

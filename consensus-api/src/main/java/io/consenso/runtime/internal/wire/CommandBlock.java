@@ -10,6 +10,7 @@ import io.consenso.spi.MalformedFrameException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive commands of one session, or a request to open a session. This is the form in which commands are sent and
@@ -76,6 +77,34 @@ public record CommandBlock(
                 .map(position -> position - skipped)
                 .toList();
         return new CommandBlock(session, newFloor, newFirst, attempt, newCommands, left, Optional.empty());
+    }
+
+    /** Returns this block with at least this floor, and without the commands below it. Returns null if it ends there. */
+    public @Nullable CommandBlock withFloor(long newFloor) throws MalformedFrameException {
+        if (newFloor <= floor) {
+            return this;
+        }
+        long newFirst = first;
+        LengthPrefixed reader = reader();
+        for (; newFirst < newFloor && reader.hasNext(); newFirst++) {
+            reader.skip();
+        }
+        return reader.hasNext() || newFirst > newFloor ? rest(newFloor, newFirst, reader.rest()) : null;
+    }
+
+    /** Returns a block with this many commands, and one with the others. */
+    public List<CommandBlock> splitAfter(int count) throws MalformedFrameException {
+        LengthPrefixed reader = reader();
+        for (int i = 0; i < count; i++) {
+            reader.skip();
+        }
+        Bytes front = commands.slice(0, commands.length() - reader.rest().length());
+        return List.of(
+                with(
+                        first,
+                        front,
+                        rejections.stream().filter(position -> position < count).toList()),
+                rest(floor, first + count, reader.rest()));
     }
 
     public boolean isRejected(long sequence) {

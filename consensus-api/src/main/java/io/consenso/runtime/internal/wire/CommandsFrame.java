@@ -29,6 +29,10 @@ public record CommandsFrame(ClientRequest request, Bytes commands, int count, in
     private static final int COMMAND = (ClientCommands.COMMANDS_FIELD_NUMBER << 3) | DELIMITED;
     private static final int NONCE_HIGH = (ClientCommands.NONCE_HIGH_FIELD_NUMBER << 3) | FIXED64;
     private static final int REPORTS_LOSSES = (ClientCommands.REPORTS_LOSSES_FIELD_NUMBER << 3) | VARINT;
+    private static final int TOKEN = (ClientCommands.TOKEN_FIELD_NUMBER << 3) | FIXED64;
+    private static final int TIMEOUT_MILLIS = (ClientCommands.TIMEOUT_MILLIS_FIELD_NUMBER << 3) | VARINT;
+    private static final int RENEWS_LEASE = (ClientCommands.RENEWS_LEASE_FIELD_NUMBER << 3) | VARINT;
+    private static final int SHEDS = (ClientCommands.SHEDS_FIELD_NUMBER << 3) | VARINT;
 
     /** Reads a frame of at most this length for which {@link ClientFrame#hasCommands} is true. */
     public static CommandsFrame parse(Bytes frame, long bytesMax) throws MalformedFrameException {
@@ -62,6 +66,10 @@ public record CommandsFrame(ClientRequest request, Bytes commands, int count, in
             case ATTEMPT -> header.setAttempt((int) cursor.varint());
             case NONCE_HIGH -> header.setNonceHigh(cursor.fixed64());
             case REPORTS_LOSSES -> header.setReportsLosses(cursor.varint() != 0);
+            case TOKEN -> header.setToken(cursor.fixed64());
+            case TIMEOUT_MILLIS -> header.setTimeoutMillis((int) cursor.varint());
+            case RENEWS_LEASE -> header.setRenewsLease(cursor.varint() != 0);
+            case SHEDS -> header.setSheds(cursor.varint() != 0);
             default -> cursor.skipValue(tag);
         }
     }

@@ -12,6 +12,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.LengthPrefixed;
+import io.consenso.internal.flow.ApplyCost;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.OwnSession;
@@ -33,6 +34,7 @@ import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -53,6 +55,8 @@ final class Applier {
     private final RemoteSessions remote;
     private final Runnable wake;
     private final Runnable onNews;
+    private final LongSupplier nextStep;
+    private final ApplyCost ownCost;
     private final StateParts parts;
     private final MachineCalls calls;
     private final @Nullable DiskState disk;
@@ -66,7 +70,10 @@ final class Applier {
     /** The index of the last entry that changed the state machine or a session's last sequence number. */
     private long changedAt;
 
-    /** @param onNews called when the version or the identity may have changed */
+    /**
+     * @param nextStep reports that the lane makes progress within an entry, and returns the time
+     * @param onNews called when the version or the identity may have changed
+     */
     Applier(
             ReplicaContext context,
             ReplicationStyle replication,
@@ -74,7 +81,10 @@ final class Applier {
             Sessions sessions,
             StateParts parts,
             Answers answers,
+            LongSupplier nextStep,
             Runnable onNews) {
+        this.nextStep = nextStep;
+        ownCost = requests.proposals().applyCost();
         this.context = context;
         this.replication = replication;
         this.sessions = sessions;
@@ -292,6 +302,9 @@ final class Applier {
         long sequence = block.first();
         int ordinal = firstOrdinal;
         boolean isPaired = replication.isPaired();
+        long beganNanos = hasOwner ? context.host().nanoTime() : 0;
+        long endedNanos = beganNanos;
+        int applied = 0;
         for (LengthPrefixed reader = block.reader(); reader.hasNext(); sequence++, ordinal++) {
             Bytes payload = reader.next();
             Bytes companion = isPaired ? reader.next() : Bytes.EMPTY;
@@ -306,14 +319,25 @@ final class Applier {
                             new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion, hasOwner);
             session.applied(sequence, reply);
             changedAt = index;
+            endedNanos = nextStep.getAsLong();
+            applied++;
             if (replies != null) {
                 replies.add(reply);
             }
         }
         if (replies != null) {
+            recordCost(block, mine, applied, endedNanos - beganNanos);
             replies.finish(Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1);
         }
         return ordinal;
+    }
+
+    private void recordCost(CommandBlock block, boolean mine, int commands, long nanos) {
+        if (commands > 0 && mine) {
+            ownCost.record(commands, nanos);
+        } else if (commands > 0) {
+            remote.recordCost(block.session(), commands, nanos);
+        }
     }
 
     private void expire(long session, Entry entry) {

@@ -129,7 +129,7 @@ public final class ApplyLane {
         sessions = new Sessions(replyMemory);
         replyExpiry = new ReplyExpiry(lane, replyMemory, sessions);
         answers = new Answers(requests);
-        applier = new Applier(context, replication, requests, sessions, parts, answers, onNews);
+        applier = new Applier(context, replication, requests, sessions, parts, answers, this::nextStep, onNews);
         views = machine.feature(ViewableState.class)
                 .map(viewable -> new Views(context.name(), viewable))
                 .orElse(null);
@@ -208,8 +208,7 @@ public final class ApplyLane {
             replication.requireSame(Style.WITNESS, "entry " + entry.index());
         }
         outdateViews();
-        long start = host.nanoTime();
-        tasks.stepBegins(start);
+        long start = nextStep();
         StatePart[] seeing = parts.all;
         if (entry.kind() == Entry.Kind.COMMANDS) {
             EntryCodec.Batch batch = applier.admit(entry);
@@ -230,6 +229,13 @@ public final class ApplyLane {
             part.onApplied(entry, start);
         }
         return true;
+    }
+
+    /** A lane that keeps finishing commands is busy, and does not hang. Returns the time. */
+    private long nextStep() {
+        long now = host.nanoTime();
+        tasks.stepBegins(now);
+        return now;
     }
 
     private void afterEntries() {

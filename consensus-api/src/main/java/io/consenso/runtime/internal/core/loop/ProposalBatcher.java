@@ -3,19 +3,19 @@
 package io.consenso.runtime.internal.core.loop;
 
 import io.consenso.Bytes;
+import io.consenso.PeerId;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
-import io.consenso.internal.LengthPrefixed;
+import io.consenso.internal.flow.Capacity;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.EntryMaker;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.LogMemory;
+import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.OwnSession;
 import io.consenso.runtime.internal.core.request.Proposals;
-import io.consenso.runtime.internal.core.request.Sessions;
-import io.consenso.runtime.internal.node.LongQueue;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -28,11 +28,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,11 +44,12 @@ import org.jspecify.annotations.Nullable;
  * forwarded commands wait, the leader's own commands take at most half of an entry. The leader encodes the entry once,
  * with the time of the group and a random seed, and uses the same bytes for the log and for each message.
  *
- * <p>New commands wait while two entries with commands are uncommitted, or while {@code unsyncedBytesMax} bytes wait
+ * <p>New commands wait while the {@link Pipeline} is full, or while {@code unsyncedBytesMax} bytes wait
  * for the leader's disk.
  */
 public final class ProposalBatcher {
-    private static final int ENTRIES_IN_FLIGHT_MAX = 2;
+    /** The loop checks the memory and the disk again before it proposes more. */
+    private static final int ENTRIES_PER_RUN_MAX = 2;
 
     /** Enough for a command that renews a lease. */
     private static final int RENEWAL_BYTES_MAX = 512;
@@ -69,9 +70,12 @@ public final class ProposalBatcher {
     private final EntryMaker.Queue queue = this::collect;
     private final RandomGenerator random;
 
-    private final ArrayDeque<Queued> forwarded = new ArrayDeque<>();
+    private final ArrayDeque<CommandBlock> forwarded = new ArrayDeque<>();
     private final MemoryBudget.Account memberMemory;
-    private final LongQueue inFlight = new LongQueue();
+    private final ReceivedBlocks received;
+    private final ClientQueue clients;
+    private final Pipeline pipeline;
+    private final Runnable wake;
 
     /**
      * The proposals that the engine has not accepted yet. Refused ones are proposed again. If they were dropped, their
@@ -82,24 +86,13 @@ public final class ProposalBatcher {
     /** Whether the next poll tells which of them the engine has refused. */
     private boolean isProposed;
 
-    /** The last state that the owner of each session has reported. */
-    private final TreeMap<Long, Received> received = new TreeMap<>();
-
-    /**
-     * The received commands of a session.
-     *
-     * @param next the sequence number of the next expected command
-     * @param isAskedFor whether an empty block in the log asks the owner to send again from {@code next}
-     * @param floor the owner no longer waits for commands below this sequence number
-     */
-    private record Received(long next, boolean isAskedFor, long floor) {}
-
-    /** A block of another member or of a remote client, and what releases its memory. */
-    private record Queued(CommandBlock block, boolean isRemote, Runnable release) {}
-
-    // Counted apart, so that clients do not displace members.
     private long memberBytes;
-    private long remoteBytes;
+
+    /** Members and clients take turns at filling an entry first, so that neither displaces the other. */
+    private boolean areClientsFirst;
+
+    /** Whether the leader's own commands have left no room for a long block of others, which then gets the next entry. */
+    private boolean areOthersDisplaced;
 
     private long lastMillis;
     private long nextProposal = 1;
@@ -129,6 +122,10 @@ public final class ProposalBatcher {
         this.requests = requests;
         proposals = requests.proposals();
         own = requests.session();
+        wake = () -> lane.wake(LoopLane.Place.APART);
+        received = new ReceivedBlocks(own, proposals);
+        clients = new ClientQueue(context.deadline(0), requests, received, apply, wake);
+        pipeline = new Pipeline(requests.commitTime());
         entries = apply.replication()
                 .newEntryMaker((atIndex, work, whenExecuted) ->
                         apply.execute(atIndex, work, prepared -> lane.submit(() -> whenExecuted.accept(prepared))));
@@ -140,21 +137,28 @@ public final class ProposalBatcher {
     /** Adds commands that another member has forwarded. */
     void add(CommandBlock block) throws MalformedFrameException {
         BooleanSupplier fits = () -> fits(memberBytes, block) && memberMemory.hasRoom(cost(block));
-        toLog(block, fits).ifPresent(logged -> {
+        received.toLog(block, fits).ifPresent(logged -> {
             memberMemory.acquire(cost(logged));
-            enqueue(new Queued(logged, false, () -> memberMemory.release(cost(logged))));
+            memberBytes += logged.size();
+            forwarded.add(logged);
         });
     }
 
-    /** Adds commands of a remote client. Runs {@code release} as soon as they do not wait any more. */
-    void addRemote(CommandBlock block, Runnable release) throws MalformedFrameException {
+    /** Adds commands of a remote client. */
+    void addRemote(ClientBlock remote) throws MalformedFrameException {
+        CommandBlock block = remote.block();
         Optional<CommandBlock> logged = Optional.empty();
         try {
-            if (remoteBytes < context.options().pendingBytesMax() || mayBeRenewal(block)) {
-                logged = toLog(block, () -> fits(remoteBytes, block));
+            if (clients.bytes() < context.options().pendingBytesMax() || mayBeRenewal(block)) {
+                logged = received.toLog(block, () -> fits(clients.bytes(), block));
             }
         } finally {
-            logged.ifPresentOrElse(waiting -> enqueue(new Queued(waiting, true, release)), release);
+            if (logged.isEmpty()) {
+                remote.release().run();
+            }
+        }
+        if (logged.isPresent()) {
+            clients.add(remote.with(logged.get()), context.host().nanoTime());
         }
     }
 
@@ -179,65 +183,11 @@ public final class ProposalBatcher {
                 && block.contentBytes() <= RENEWAL_BYTES_MAX;
     }
 
-    /**
-     * Returns what must be logged for a received block.
-     *
-     * <p>If there is no space for a block, or if an earlier block was lost, logging the block would be useless. An
-     * empty block is logged instead. When its owner applies it, the owner sends the commands again. Until then, further
-     * blocks are dropped, unless their floor shows that the owner no longer waits for the missing commands.
-     *
-     * <p>A block without commands reports the owner's floor. It is logged only if the owner still waits for earlier
-     * commands.
-     */
-    private Optional<CommandBlock> toLog(CommandBlock block, BooleanSupplier fits) throws MalformedFrameException {
-        long end = block.end();
-        if (block.open().isPresent()) {
-            return Optional.of(block);
-        }
-        if (block.commands().isEmpty()) {
-            received.computeIfPresent(
-                    block.session(),
-                    (session, known) ->
-                            new Received(known.next(), known.isAskedFor(), Math.max(known.floor(), block.floor())));
-            return block.first() > block.floor() ? Optional.of(block) : Optional.empty();
-        }
-        if (received.size() > Sessions.SESSIONS_MAX) {
-            // The oldest session has probably expired. If not, some of its commands may be logged in vain.
-            received.pollFirstEntry();
-        }
-        Received before = received.getOrDefault(block.session(), new Received(block.first(), false, 0));
-        if (end <= before.floor()) {
-            // A late copy. It must not change which command is expected next.
-            return Optional.empty();
-        }
-        long floor = Math.max(before.floor(), block.floor());
-        boolean isGap = block.first() > before.next() && floor <= before.next();
-        if (isGap && before.isAskedFor()) {
-            return Optional.empty();
-        }
-        if (!isGap && fits.getAsBoolean()) {
-            received.put(block.session(), new Received(end, false, floor));
-            return Optional.of(block);
-        }
-        received.put(block.session(), new Received(isGap ? before.next() : block.first(), true, floor));
-        return Optional.of(block.with(end, Bytes.EMPTY));
-    }
-
-    private void enqueue(Queued queued) {
-        forwarded.add(queued);
-        count(queued, queued.block().size());
-    }
-
     private CommandBlock dequeue() {
-        Queued queued = forwarded.remove();
-        count(queued, -queued.block().size());
-        queued.release().run();
-        return queued.block();
-    }
-
-    private void count(Queued queued, long bytes) {
-        remoteBytes += queued.isRemote() ? bytes : 0;
-        memberBytes += queued.isRemote() ? 0 : bytes;
+        CommandBlock block = forwarded.remove();
+        memberBytes -= block.size();
+        memberMemory.release(cost(block));
+        return block;
     }
 
     /** Drops the blocks of members and clients. Their owners send them again. */
@@ -245,22 +195,47 @@ public final class ProposalBatcher {
         while (!forwarded.isEmpty()) {
             dequeue();
         }
+        clients.clear();
     }
 
-    /** Returns about how many bytes of waiting commands {@link #propose(Engine, long)} would put into entries. */
-    private long nextBytes() {
-        int room = entries.isFree() ? ENTRIES_IN_FLIGHT_MAX - inFlight.size() - unaccepted.size() : 0;
-        return room <= 0
-                ? 0
-                : Math.min(
-                        memberBytes + remoteBytes + proposals.unsentBytes(),
-                        (long) room * context.options().batchBytesMax());
+    /** Refuses the commands of this replica and of remote clients that cannot be answered in time. */
+    void shed(Optional<PeerId> leader, long nowNanos) {
+        requests.shedCommands(nowNanos, leader);
+        clients.shed(nowNanos);
+    }
+
+    /** Returns the capacity for these commands if some were refused lately. Any thread. */
+    public Optional<Capacity> shedding() {
+        return Stream.concat(
+                        proposals.shedding().stream(),
+                        clients.shedding(context.host().nanoTime()).stream())
+                .reduce(Capacity::plus);
+    }
+
+    /** Returns about how many bytes wait at the senders whose windows have room. */
+    private long readyBytes(boolean withOwn, long nowNanos) {
+        boolean hasOwn = withOwn
+                && proposals.maySend(Long.MAX_VALUE, requests.commitTime().nanos(), nowNanos, wake);
+        return memberBytes + (clients.maySend(nowNanos) ? clients.bytes() : 0) + (hasOwn ? proposals.unsentBytes() : 0);
+    }
+
+    private int roomFor(long bytes, long nowNanos) {
+        return pipeline.room(bytes / context.options().batchBytesMax(), nowNanos);
+    }
+
+    /** Returns when the loop must run to propose waiting commands. */
+    long wakeAt(long nowNanos) {
+        long roomAt = pipeline.roomAt(nowNanos);
+        return roomAt != LoopTask.NEVER && hasWaiting() ? roomAt : LoopTask.NEVER;
     }
 
     /** Proposes as many entries as may be in progress, if there is memory for them. */
     void proposeCommands(Engine<?> engine, long commitIndex, long nowNanos) throws MalformedFrameException {
-        if (memory.reserveOrWait(nextBytes())) {
-            propose(engine, commitIndex);
+        long bytes = readyBytes(true, nowNanos);
+        int room = Math.min(ENTRIES_PER_RUN_MAX, roomFor(bytes, nowNanos));
+        long newEntries = entries.isFree() ? Math.max(0, room - unaccepted.size()) : 0;
+        if (memory.reserveOrWait(Math.min(bytes, newEntries * context.options().batchBytesMax()))) {
+            propose(engine, commitIndex, room);
         } else if (memory.mustProbe(context.node().log().isWritingSince(nowNanos - setup.timeoutNanos()))) {
             proposeEmpty();
         }
@@ -282,7 +257,7 @@ public final class ProposalBatcher {
     }
 
     public boolean hasUncommitted() {
-        return !inFlight.isEmpty();
+        return !pipeline.isEmpty();
     }
 
     /** Returns whether this run has proposed an entry without commands. It is in the log only after the poll. */
@@ -327,7 +302,7 @@ public final class ProposalBatcher {
         return random.nextLong();
     }
 
-    private void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {
+    private void propose(Engine<?> engine, long commitIndex, int room) throws MalformedFrameException {
         if (!unaccepted.isEmpty()) {
             unaccepted.replaceAll(refused -> proposal(refused.payload()));
         }
@@ -335,7 +310,7 @@ public final class ProposalBatcher {
         if (payload.isPresent()) {
             unaccepted.add(proposal(payload.get()));
         }
-        while (!isHeld() && inFlight.size() + unaccepted.size() < ENTRIES_IN_FLIGHT_MAX) {
+        while (!isHeld() && unaccepted.size() < room) {
             payload = entries.next(queue, commitIndex);
             if (payload.isEmpty()) {
                 break;
@@ -365,18 +340,14 @@ public final class ProposalBatcher {
     }
 
     /** Processes a poll of a leader. Returns whether another entry can be proposed now. */
-    boolean afterPoll(List<Entry> appended, Progress progress) {
+    boolean afterPoll(List<Entry> appended, Progress progress, long lastIndex, long nowNanos) {
         hasOtherProposal = false;
-        for (int i = 0; i < appended.size(); i++) {
-            Entry entry = appended.get(i);
-            if (entry.kind() == Entry.Kind.COMMANDS) {
-                inFlight.add(entry.index());
-            }
-        }
+        pipeline.afterPoll(appended, progress.commitIndex(), nowNanos);
         entries.afterPoll(appended, progress.commitIndex());
-        while (!inFlight.isEmpty() && inFlight.get(0) <= progress.commitIndex()) {
-            inFlight.remove();
+        if (entries.isFree() && !entries.hasLeft()) {
+            clients.allEncoded();
         }
+        clients.afterPoll(lastIndex);
         if (isProposed) {
             isProposed = false;
             if (progress.refused().isEmpty()) {
@@ -389,13 +360,13 @@ public final class ProposalBatcher {
             // The engine has room again after one of its next inputs.
             return false;
         }
-        boolean hasRoom = !isHeld() && entries.isFree() && inFlight.size() < ENTRIES_IN_FLIGHT_MAX;
-        return hasRoom && (!forwarded.isEmpty() || entries.hasLeft() || hasOwn());
+        long bytes = readyBytes(own.id() != 0, nowNanos);
+        return (bytes > 0 || entries.hasLeft()) && !isHeld() && entries.isFree() && roomFor(bytes, nowNanos) > 0;
     }
 
     /** Discards the state of the previous leadership. The owners of the discarded commands send them again. */
     void leaderChanged() {
-        inFlight.clear();
+        pipeline.clear();
         unaccepted.clear();
         hasOtherProposal = false;
         received.clear();
@@ -404,21 +375,17 @@ public final class ProposalBatcher {
 
     /** Returns whether commands wait for an entry. */
     public boolean hasWaiting() {
-        return !forwarded.isEmpty() || proposals.hasUnsent();
+        return hasForwarded() || proposals.hasUnsent();
     }
 
     /** Returns whether commands of other members or of remote clients wait for an entry. Any thread, as a hint. */
     public boolean hasForwarded() {
-        return memberBytes + remoteBytes > 0;
+        return memberBytes + clients.bytes() > 0;
     }
 
     /** Returns the last result of {@link #stamp}. Any thread, as a hint. */
     public long lastStamp() {
         return lastMillis;
-    }
-
-    private boolean hasOwn() {
-        return proposals.hasUnsent() && own.id() != 0;
     }
 
     private Optional<Work> collect(List<CommandBlock> first) throws MalformedFrameException {
@@ -427,55 +394,54 @@ public final class ProposalBatcher {
         }
         List<CommandBlock> blocks = new ArrayList<>(1);
         int bytes = 0;
+        boolean hasRemoteLeft = false;
         for (CommandBlock block : first) {
             bytes += addAwaited(block, blocks);
+            hasRemoteLeft |= requests.remote().hasOwner(block.session());
         }
+        if (!hasRemoteLeft) {
+            clients.allEncoded();
+        }
+        long now = context.host().nanoTime();
         int bytesMax = context.options().batchBytesMax();
-        if (bytes < bytesMax && proposals.hasUnsent()) {
-            Optional<CommandBlock> mine =
-                    requests.takeCommands(context.host().nanoTime(), forwarded.isEmpty() ? bytesMax : bytesMax / 2);
+        if (bytes < bytesMax && proposals.hasUnsent() && !areOthersDisplaced) {
+            Optional<CommandBlock> mine = requests.takeCommands(now, hasForwarded() ? bytesMax / 2 : bytesMax);
             if (mine.isPresent()) {
                 blocks.add(mine.get());
                 bytes += mine.get().size();
             }
         }
-        while (!forwarded.isEmpty()
-                && (blocks.isEmpty() || bytes + forwarded.element().block().size() <= bytesMax)) {
-            bytes += addAwaited(dequeue(), blocks);
-        }
+        int before = blocks.size();
+        addOthers(blocks, bytesMax - bytes, now);
+        areOthersDisplaced = !areOthersDisplaced && blocks.size() == before && readyBytes(false, now) > 0;
         return blocks.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Work(stamp(), nextSeed(), blocks, nextSeal(), nextLeaseStamp()));
     }
 
-    /**
-     * Adds a block, without the commands that its owner no longer waits for. After an overload, the group would
-     * otherwise spend time on commands that have already failed. Returns the size of the added block.
-     */
+    private void addOthers(List<CommandBlock> blocks, int bytesMax, long nowNanos) throws MalformedFrameException {
+        int left = bytesMax - (areClientsFirst ? 0 : addForwarded(blocks, bytesMax));
+        left -= clients.takeInto(blocks, left, nowNanos);
+        left -= addForwarded(blocks, left);
+        areClientsFirst ^= left < bytesMax;
+    }
+
+    private int addForwarded(List<CommandBlock> blocks, int bytesMax) throws MalformedFrameException {
+        int bytes = 0;
+        while (!forwarded.isEmpty()
+                && (blocks.isEmpty() || bytes + forwarded.element().size() <= bytesMax)) {
+            bytes += addAwaited(dequeue(), blocks);
+        }
+        return bytes;
+    }
+
+    /** Returns the size of what it has added. */
     private int addAwaited(CommandBlock block, List<CommandBlock> blocks) throws MalformedFrameException {
-        long floor = floor(block.session());
-        CommandBlock awaited = block;
-        if (floor > block.floor() && !block.commands().isEmpty()) {
-            long first = block.first();
-            LengthPrefixed reader = block.reader();
-            for (; first < floor && reader.hasNext(); first++) {
-                reader.skip();
-            }
-            if (!reader.hasNext()) {
-                return 0;
-            }
-            awaited = block.rest(floor, first, reader.rest());
+        CommandBlock awaited = received.awaited(block);
+        if (awaited == null) {
+            return 0;
         }
         blocks.add(awaited);
         return awaited.size();
-    }
-
-    /** Returns the first sequence number for which the session's owner still waits, as far as this replica knows. */
-    private long floor(long session) {
-        if (session != 0 && session == own.id()) {
-            return proposals.head();
-        }
-        Received known = received.get(session);
-        return known == null ? 0 : known.floor();
     }
 }

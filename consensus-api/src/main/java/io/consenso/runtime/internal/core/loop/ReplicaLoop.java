@@ -19,13 +19,13 @@ import io.consenso.runtime.internal.core.log.LogTail;
 import io.consenso.runtime.internal.core.log.ReadAhead;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.loop.LoopLane.Place;
+import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.core.request.Forwarder;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
@@ -182,11 +182,12 @@ public final class ReplicaLoop<M> {
     /** Proposes the waiting commands, or forwards them to the leader. */
     private void submitCommands(long now) throws MalformedFrameException {
         Progress progress = current.progress();
+        batcher.shed(progress.leader(), now);
         if (mayPropose()) {
             batcher.proposeCommands(current.get(), progress.commitIndex(), now);
         } else if (progress.role() != Role.LEADER && !end.isStopping()) {
             // A replica that stops could not receive the answers.
-            forwarder.forward(progress.leader(), sender);
+            forwarder.forward(progress.leader(), sender, now);
         }
     }
 
@@ -209,8 +210,9 @@ public final class ReplicaLoop<M> {
         if (hasNews) {
             afterNewsAreSent(before, progress);
         }
+        requests.commitTime().afterPoll(tail.lastIndex(), progress.commitIndex(), now);
         if (isLeader()
-                && batcher.afterPoll(ready.persist().entries(), progress)
+                && batcher.afterPoll(ready.persist().entries(), progress, tail.lastIndex(), now)
                 && mayPropose()
                 && !memory.isWaiting()) {
             lane.wake(Place.HERE);
@@ -249,6 +251,7 @@ public final class ReplicaLoop<M> {
         if (!before.leader().equals(after.leader()) || before.epoch() != after.epoch()) {
             batcher.leaderChanged();
             forwarder.leaderChanged();
+            requests.commitTime().leaderChanged();
             apply.setInheritedTo(tail.lastIndex());
             tasks.all().forEach(task -> task.onLeader(before, after));
             if (after.leader().isPresent()) {
@@ -283,7 +286,7 @@ public final class ReplicaLoop<M> {
     }
 
     private void expireRequests(Optional<PeerId> leader, long now) {
-        if (requests.proposals().expire(now, leader)) {
+        if (requests.proposals().expire(now)) {
             forwarder.commandExpired();
             lane.wake(Place.HERE);
         }
@@ -307,20 +310,17 @@ public final class ReplicaLoop<M> {
         memory.applied(apply.appliedIndex());
         memory.settle();
         wakeAt = Math.min(wakeAt, lag.afterPoll(progress, tail.lastIndex(), now));
-        wakeAt = Math.min(wakeAt, executor.wakeAt());
+        wakeAt = Math.min(wakeAt, Math.min(executor.wakeAt(), batcher.wakeAt(now)));
         lane.setTimer(Math.min(wakeAt, clock.hostTime(clock.dueAt())), now);
     }
 
-    /**
-     * Adds valid commands of a remote client to the next entry, if this replica leads. Runs {@code release} when they
-     * do not wait any more. Any thread.
-     */
-    public void order(CommandBlock block, Runnable release) {
+    /** Queues commands of a remote client for the log, if this replica leads. Any thread. */
+    public void order(ClientBlock block) {
         inbox.add(new Inbox.Input() {
             @Override
             public void run() throws MalformedFrameException {
                 if (isLeader()) {
-                    batcher.addRemote(block, release);
+                    batcher.addRemote(block);
                 } else {
                     requests.remote().endAll();
                     discard();
@@ -329,7 +329,7 @@ public final class ReplicaLoop<M> {
 
             @Override
             public void discard() {
-                release.run();
+                block.release().run();
             }
         });
         lane.wake(Place.AFTER_PASS);

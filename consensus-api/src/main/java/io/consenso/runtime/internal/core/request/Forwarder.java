@@ -47,13 +47,13 @@ public final class Forwarder {
     }
 
     /** Sends unsent commands if a leader is known. If it sends none, reports expired commands to the leader. */
-    public void forward(Optional<PeerId> leader, Sender sender) {
+    public void forward(Optional<PeerId> leader, Sender sender, long nowNanos) {
         if ((!isFloorStale && !proposals.hasUnsent())
                 || leader.isEmpty()
                 || leader.get().equals(context.self())) {
             return;
         }
-        while (proposals.hasUnsent() && proposals.isSentBelow(windowBytes, wake)) {
+        while (proposals.maySend(windowBytes, requests.commitTime().nanos(), nowNanos, wake)) {
             Optional<CommandBlock> block = requests.takeCommands(
                     context.host().nanoTime(), context.options().batchBytesMax());
             if (block.isEmpty()) {

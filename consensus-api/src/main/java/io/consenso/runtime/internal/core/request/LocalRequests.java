@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.core.request;
 
 import io.consenso.Bytes;
+import io.consenso.PeerId;
 import io.consenso.RequestFuture;
 import io.consenso.internal.calls.Leases;
 import io.consenso.internal.calls.LibraryCalls;
@@ -44,6 +45,7 @@ public final class LocalRequests {
     private final Reads reads;
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
+    private final CommitTime commitTime = new CommitTime();
     private final Consumer<Wake> loop;
     private final AtomicBoolean isBatchWatched = new AtomicBoolean();
     private Runnable whenLeasesDeclared = () -> {};
@@ -106,13 +108,19 @@ public final class LocalRequests {
         ReplicaOptions options = context.options();
         MemoryBudget budget = context.node().budget();
         context.node().optionMemory().started(context);
-        proposals = new Proposals(options.pendingCommandsMax(), options.pendingBytesMax(), budget, context.callbacks());
+        proposals = new Proposals(
+                options.pendingCommandsMax(),
+                options.pendingBytesMax(),
+                context.deadline(0),
+                context.host()::nanoTime,
+                budget,
+                context.callbacks());
         proposals.onSample(deadline ->
                 counts.commands().record(context.deadline(context.host().nanoTime()) - deadline));
-        session = new OwnSession(
-                context.host().random().nextLong(), options.sessionTtl().toMillis());
+        long nonce = context.host().random().nextLong();
+        session = new OwnSession(nonce, options.sessionTtl().toMillis());
         reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
-        remote = new RemoteSessions(context, counts);
+        remote = new RemoteSessions(context, counts, commitTime, nonce);
         this.context = context;
         this.loop = loop;
     }
@@ -229,6 +237,18 @@ public final class LocalRequests {
     public boolean isBatch() {
         CallbackTurns turns = turns();
         return BATCH.get() == this || (turns != null && turns.isCallerAwaited());
+    }
+
+    public CommitTime commitTime() {
+        return commitTime;
+    }
+
+    /** Fails the commands that cannot be sent in time. Loop lane. */
+    public void shedCommands(long nowNanos, Optional<PeerId> leader) {
+        int refused = proposals.shed(nowNanos, leader);
+        if (refused > 0) {
+            counts.refusals().add(refused);
+        }
     }
 
     /** Returns this replica's next commands, or a request to open a session if it has none. Loop lane. */

@@ -9,6 +9,9 @@ import io.consenso.RequestFuture;
 import io.consenso.internal.calls.BlockedCallbacks;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.internal.calls.RenewalReserve;
+import io.consenso.internal.flow.ApplyCost;
+import io.consenso.internal.flow.Capacity;
+import io.consenso.internal.flow.SendQueue;
 import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.internal.core.request.LocalRequests.Wake;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -22,16 +25,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands proposed on this replica that have no reply yet, in the order of their sequence numbers. They are
- * answered in that order, because the session applies them in that order.
+ * The commands proposed on this replica that have no reply yet. They wait in a {@link SendQueue}, and get their sequence
+ * numbers when they are first sent. They are answered in that order, because the session applies them in that order.
  *
- * <p>Thread-safe. The lock is taken once per batch, and futures complete outside it. Callers add commands at the tail,
+ * <p>Thread-safe. The lock is taken once per batch, and futures complete outside it. Callers add commands,
  * the loop lane sends them, and the apply lane answers them at the head.
  */
 public final class Proposals {
@@ -44,13 +48,17 @@ public final class Proposals {
     private final int countMax;
     private final long bytesMax;
     private final MemoryReservation memory;
+    private final SendQueue<Pending> waiting;
+    private final ApplyCost cost = new ApplyCost();
+    private final LongSupplier clock;
+    private final long timeoutNanos;
     private final RenewalReserve renewals = new RenewalReserve();
     private final Callbacks callbacks;
     private final BlockedCallbacks.Watch watch;
 
     private final AtomicReference<@Nullable CallbackTurns> turns = new AtomicReference<>();
 
-    /** The distance from {@code head} to {@code tail}, for threads that must not take the lock. */
+    /** The number of unanswered commands, for threads that must not take the lock. */
     private final AtomicInteger count = new AtomicInteger();
 
     private @Nullable UnaryOperator<Bytes> conversion;
@@ -59,6 +67,7 @@ public final class Proposals {
     /** Whether a command was added since {@link #isIdle} last returned true. Spares most replicas the lock. */
     private volatile boolean isUsed;
 
+    // The ring has the commands from head to tail. Those from unsent on must be sent again.
     private long head = 1;
     private long unsent = 1;
     private long tail = 1;
@@ -82,7 +91,16 @@ public final class Proposals {
 
     private LongConsumer sampled = deadlineNanos -> {};
 
-    Proposals(int countMax, long bytesMax, MemoryBudget budget, Callbacks callbacks) {
+    Proposals(
+            int countMax,
+            long bytesMax,
+            long timeoutNanos,
+            LongSupplier clock,
+            MemoryBudget budget,
+            Callbacks callbacks) {
+        this.timeoutNanos = timeoutNanos;
+        this.clock = clock;
+        waiting = new SendQueue<>(timeoutNanos);
         this.countMax = countMax;
         this.bytesMax = bytesMax;
         memory = new MemoryReservation(budget);
@@ -105,16 +123,33 @@ public final class Proposals {
         return turns.get();
     }
 
-    private static final class Pending {
+    private static final class Pending implements SendQueue.Item {
         private final Bytes command;
         private final CompletableFuture<Bytes> future;
-        private final long deadlineNanos;
+        private final boolean isRenewal;
+        private long deadlineNanos;
         private int sendings;
 
         private Pending(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {
             this.command = command;
             this.future = future;
             this.deadlineNanos = deadlineNanos;
+            isRenewal = LibraryCalls.isRenewal(command);
+        }
+
+        @Override
+        public int bytes() {
+            return command.length();
+        }
+
+        @Override
+        public long deadlineNanos() {
+            return deadlineNanos;
+        }
+
+        @Override
+        public boolean isRenewal() {
+            return isRenewal;
         }
     }
 
@@ -170,19 +205,19 @@ public final class Proposals {
         if (closed.isPresent()) {
             throw closed.get();
         }
+        Pending pending = new Pending(command, future, deadlineNanos);
+        if (waiting.refuses(pending, deadlineNanos - timeoutNanos)) {
+            throw waiting.refusal(deadlineNanos - timeoutNanos);
+        }
         if (!tryAdmit(command) && !(purge(deadlineNanos) && tryAdmit(command)) && !tryReserve(command, future)) {
             throw isFullWith(command)
                     ? new ConsensusException.Overloaded(
-                            (tail - head) + " commands of " + bytes + " bytes are unanswered on this replica")
+                            count() + " commands of " + bytes + " bytes are unanswered on this replica")
                     : MemoryReservation.refusal();
         }
-        if (tail - head == ring.length) {
-            grow();
-        }
-        ring[slot(tail)] = new Pending(command, future, deadlineNanos);
+        Wake wake = announcement.add(!isAnyUnsent(), count() == 0, isBatch);
+        waiting.add(pending);
         bytes += command.length();
-        Wake wake = announcement.add(unsent == tail, tail == head, isBatch);
-        tail++;
         publishCount();
         if (!isUsed) {
             isUsed = true;
@@ -191,7 +226,7 @@ public final class Proposals {
     }
 
     private boolean isFullWith(Bytes command) {
-        return tail - head >= countMax || (tail > head && bytes + command.length() > bytesMax);
+        return count() >= countMax || (count() > 0 && bytes + command.length() > bytesMax);
     }
 
     private boolean tryAdmit(Bytes command) {
@@ -212,12 +247,12 @@ public final class Proposals {
 
     /**
      * Removes commands whose futures the caller has cancelled or completed: those at the head, as if they had expired,
-     * and those that were never sent, because no log entry has their numbers. Returns whether there were any.
+     * and those that were never sent. Returns whether there were any.
      *
      * @param deadlineNanos the deadline of a new command, which serves as a clock
      */
     private boolean purge(long deadlineNanos) {
-        long before = tail - head;
+        long before = count();
         long awaited = head;
         while (awaited < tail && ring[slot(awaited)].future.isDone()) {
             awaited++;
@@ -225,24 +260,15 @@ public final class Proposals {
         removeUpTo(awaited);
         if (deadlineNanos >= purgeAtDeadline) {
             purgeAtDeadline = deadlineNanos + PURGE_NANOS;
-            purgeUnsent();
+            waiting.removeIf(pending -> pending.future.isDone()).forEach(this::release);
         }
-        return tail - head < before;
+        return count() < before;
     }
 
-    private void purgeUnsent() {
-        long kept = unsent;
-        for (long sequence = unsent; sequence < tail; sequence++) {
-            Pending pending = ring[slot(sequence)];
-            ring[slot(sequence)] = null;
-            if (pending.sendings == 0 && pending.future.isDone()) {
-                bytes -= pending.command.length();
-                memory.giveBack(cost(pending.command));
-            } else {
-                ring[slot(kept++)] = pending;
-            }
-        }
-        tail = kept;
+    /** Frees the place of a command that has left the queue without being sent. */
+    private void release(Pending pending) {
+        bytes -= pending.command.length();
+        memory.giveBack(cost(pending.command));
         publishCount();
     }
 
@@ -252,7 +278,7 @@ public final class Proposals {
             return false;
         }
         synchronized (this) {
-            return announcement.endBatch(unsent < tail);
+            return announcement.endBatch(isAnyUnsent());
         }
     }
 
@@ -265,18 +291,18 @@ public final class Proposals {
     public boolean hasDeadlineBefore(long nanos) {
         Pending[] seen = ring;
         Pending oldest = count() == 0 ? null : seen[(int) (head & (seen.length - 1))];
-        return oldest != null && oldest.deadlineNanos - nanos < 0;
+        return (oldest == null ? waiting.firstDeadline(nanos) : oldest.deadlineNanos) - nanos < 0;
     }
 
     private void publishCount() {
-        count.lazySet((int) (tail - head));
+        count.lazySet((int) (tail - head + waiting.commands()));
     }
 
     /** Returns whether there are no deadlines to check. */
     boolean isIdle() {
         if (isUsed) {
             synchronized (this) {
-                isUsed = tail != head || answering != null;
+                isUsed = count() > 0 || answering != null;
             }
         }
         return !isUsed;
@@ -288,7 +314,7 @@ public final class Proposals {
         if (answers != null && !answers.commands.isEmpty()) {
             return answers.commands.get(0).deadlineNanos;
         }
-        return head < tail ? ring[slot(head)].deadlineNanos : Long.MAX_VALUE;
+        return head < tail ? ring[slot(head)].deadlineNanos : waiting.firstDeadline(Long.MAX_VALUE);
     }
 
     public boolean hasUnsent() {
@@ -296,39 +322,67 @@ public final class Proposals {
             return false;
         }
         synchronized (this) {
-            return unsent < tail;
+            return isAnyUnsent();
         }
+    }
+
+    private boolean isAnyUnsent() {
+        return unsent < tail || !waiting.isEmpty();
     }
 
     /** Returns about how many bytes the unsent commands have in an entry. */
     public synchronized long unsentBytes() {
-        return bytes - sentBytes + (tail - unsent);
-    }
-
-    /** Returns whether fewer bytes are sent and unanswered. If not, runs the task at the next answer. */
-    synchronized boolean isSentBelow(long bytesLimit, Runnable task) {
-        whenAnswered = sentBytes < bytesLimit ? null : task;
-        return whenAnswered == null;
+        return bytes - sentBytes + (tail - unsent) + waiting.commands();
     }
 
     /**
-     * Returns the next commands to send: at most {@code bytesLimit} bytes, but at least one command. Returns empty if
-     * all commands are sent.
+     * Returns whether {@link #take} has commands, and fewer than these bytes are under way. If commands must wait for an
+     * answer, runs the task then.
      */
-    synchronized Optional<CommandBlock> take(long session, int bytesLimit) {
-        if (unsent == tail) {
-            return Optional.empty();
+    public boolean maySend(long bytesLimit, long commitNanos, long nowNanos, Runnable task) {
+        if (!isUsed) {
+            return false;
         }
+        synchronized (this) {
+            waiting.setTimes(cost.nanos(), commitNanos);
+            boolean may = sentBytes < bytesLimit && (unsent < tail || waiting.beginBatch(nowNanos));
+            whenAnswered = may || !isAnyUnsent() ? null : task;
+            return may;
+        }
+    }
+
+    /** Returns the next commands to send, if any: at most {@code bytesLimit} bytes, but at least one command. */
+    synchronized Optional<CommandBlock> take(long session, int bytesLimit) {
+        long nowNanos = clock.getAsLong();
         long first = unsent;
         int size = 0;
-        while (unsent < tail) {
-            int more = CommandBlock.Writer.encodedLength(ring[slot(unsent)].command);
+        waiting.beginBatch(nowNanos);
+        for (Pending next; (next = unsent < tail ? ring[slot(unsent)] : waiting.next()) != null; unsent++) {
+            int more = CommandBlock.Writer.encodedLength(next.command);
             if (unsent > first && size + more > bytesLimit) {
                 break;
+            } else if (unsent == tail) {
+                number(next);
             }
             size += more;
-            unsent++;
         }
+        waiting.endBatch(tail, nowNanos);
+        return unsent == first ? Optional.empty() : Optional.of(encode(session, first, size));
+    }
+
+    private void number(Pending pending) {
+        if (pending.isRenewal) {
+            // The ring expires from its head, so the commands that it has passed must not have earlier deadlines.
+            pending.deadlineNanos = waiting.firstDeadline(pending.deadlineNanos);
+        }
+        waiting.take();
+        if (tail - head == ring.length) {
+            grow();
+        }
+        ring[slot(tail++)] = pending;
+    }
+
+    private CommandBlock encode(long session, long first, int size) {
         CommandBlock.Writer writer = new CommandBlock.Writer(size);
         for (long sequence = first; sequence < unsent; sequence++) {
             Pending pending = ring[slot(sequence)];
@@ -336,7 +390,17 @@ public final class Proposals {
             sentBytes += pending.command.length();
             writer.add(conversion == null ? pending.command : conversion.apply(pending.command));
         }
-        return Optional.of(CommandBlock.of(session, head, first, attempt, writer.finish()));
+        return CommandBlock.of(session, head, first, attempt, writer.finish());
+    }
+
+    /** Returns what the apply lane tells about the time of these commands. */
+    public ApplyCost applyCost() {
+        return cost;
+    }
+
+    /** Returns the capacity if this replica sheds its commands. Takes no lock. */
+    public Optional<Capacity> shedding() {
+        return waiting.shedding(clock.getAsLong());
     }
 
     /** Sets or removes a function that converts each command when it is sent. Its result must not be longer. */
@@ -362,6 +426,7 @@ public final class Proposals {
         unsent = head;
         sentBytes = 0;
         attempt++;
+        waiting.forget(head);
     }
 
     /**
@@ -398,17 +463,15 @@ public final class Proposals {
         Runnable sendMore;
         long from;
         synchronized (this) {
-            int skip = (int) Math.max(0, head - first);
-            if (skip >= replies.size()) {
-                return;
-            }
-            while (head < first) {
+            waiting.answered(first + replies.size(), clock.getAsLong());
+            int skip = (int) Math.min(replies.size(), Math.max(0, head - first));
+            if (head < first && !replies.isEmpty()) {
                 // A session skips a command only if its owner's floor is higher, and then this replica has removed it.
                 throw new IllegalStateException("command " + head + " was skipped, but " + first + " is answered");
             }
             from = head;
             answers = new Answers(
-                    removeUpTo(Math.min(tail, first + replies.size())),
+                    removeUpTo(Math.min(tail, head + replies.size() - skip)),
                     skip == 0 ? replies : replies.subList(skip, replies.size()));
             answering = answers;
             announcement.answered(answers.commands.size());
@@ -465,24 +528,37 @@ public final class Proposals {
         }
     }
 
-    /**
-     * Fails commands whose deadline has passed: with {@code NotLeader} if they were never sent, otherwise with
-     * {@code OutcomeUnknown}. Returns whether there were any.
-     */
-    public boolean expire(long nowNanos, Optional<PeerId> leader) {
+    /** Fails the commands that were never sent, and are late or would be. Returns how many the load has displaced. */
+    int shed(long nowNanos, Optional<PeerId> leader) {
+        SendQueue.Refused<Pending> refused = isUsed ? takeRefused(nowNanos, leader.isPresent()) : null;
+        if (refused == null) {
+            return 0;
+        }
+        ConsensusException failure = refused.overload()
+                .orElseGet(() ->
+                        new ConsensusException.NotLeader("no leader accepted the command before its deadline", leader));
+        refused.items().forEach(pending -> callbacks.fail(pending.future, failure));
+        return refused.overload().isPresent() ? refused.items().size() : 0;
+    }
+
+    private synchronized SendQueue.@Nullable Refused<Pending> takeRefused(long nowNanos, boolean hasLeader) {
+        SendQueue.Refused<Pending> refused = waiting.shed(nowNanos, hasLeader);
+        if (refused != null) {
+            refused.items().forEach(this::release);
+        }
+        return refused;
+    }
+
+    /** Fails the sent commands whose deadline has passed. Returns whether there were any. */
+    public boolean expire(long nowNanos) {
         if (!isUsed) {
             return false;
         }
         answerLate(nowNanos);
-        if (!isFirstLate(nowNanos)) {
-            return false;
-        }
-        return fail(
-                nowNanos,
-                sent -> sent
-                        ? new ConsensusException.OutcomeUnknown("no reply from the group before the deadline")
-                        : new ConsensusException.NotLeader(
-                                "no leader accepted the command before its deadline", leader));
+        return isFirstLate(nowNanos)
+                && fail(
+                        nowNanos,
+                        () -> new ConsensusException.OutcomeUnknown("no reply from the group before the deadline"));
     }
 
     private synchronized boolean isFirstLate(long nowNanos) {
@@ -516,6 +592,7 @@ public final class Proposals {
                 }
             }
             doubtful = removeUpTo(until);
+            waiting.forget(head);
             unsent = head;
             sentBytes = 0;
         }
@@ -531,6 +608,7 @@ public final class Proposals {
         List<Pending> lost;
         synchronized (this) {
             lost = removeUpTo(Math.min(sequence, tail));
+            waiting.answered(sequence, clock.getAsLong());
         }
         for (Pending command : lost) {
             callbacks.fail(
@@ -541,10 +619,13 @@ public final class Proposals {
 
     /** Fails all commands and rejects new ones. */
     public void close(ConsensusException.Halted reason) {
+        List<Pending> neverSent;
         synchronized (this) {
             if (closed.isEmpty()) {
                 closed = Optional.of(reason);
             }
+            neverSent = waiting.removeIf(pending -> true);
+            neverSent.forEach(this::release);
             memory.close();
         }
         Answers late = answering;
@@ -555,24 +636,19 @@ public final class Proposals {
         }
         fail(
                 Long.MAX_VALUE,
-                sent -> sent
-                        ? new ConsensusException.OutcomeUnknown(
-                                "this replica stopped before the reply arrived: " + reason.getMessage())
-                        : reason);
+                () -> new ConsensusException.OutcomeUnknown(
+                        "this replica stopped before the reply arrived: " + reason.getMessage()));
+        neverSent.forEach(pending -> callbacks.fail(pending.future, reason));
     }
 
-    private boolean fail(long nowNanos, Function<Boolean, ConsensusException> failure) {
+    private boolean fail(long nowNanos, Supplier<ConsensusException> failure) {
         List<Pending> failed = new ArrayList<>();
-        List<ConsensusException> failures = new ArrayList<>();
         synchronized (this) {
             while (head < tail && (nowNanos == Long.MAX_VALUE || ring[slot(head)].deadlineNanos - nowNanos <= 0)) {
-                failures.add(failure.apply(ring[slot(head)].sendings > 0));
                 failed.addAll(removeUpTo(head + 1));
             }
         }
-        for (int i = 0; i < failed.size(); i++) {
-            callbacks.fail(failed.get(i).future, failures.get(i));
-        }
+        failed.forEach(pending -> callbacks.fail(pending.future, failure.get()));
         return !failed.isEmpty();
     }
 

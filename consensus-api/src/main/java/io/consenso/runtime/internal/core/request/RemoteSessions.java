@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.internal.flow.ApplyCost;
 import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
@@ -38,6 +39,11 @@ public final class RemoteSessions {
 
     private final ReplicaContext context;
     private final RequestCounts counts;
+    private final CommitTime commitTime;
+    private final ApplyCost cost = new ApplyCost();
+
+    /** Begins at a random value, and is odd, so that it is never 0. Apply lane only. */
+    private long lastToken;
 
     /** By the encoded request. The hash code of a message would load its descriptors, which delays each start. */
     private final Map<ByteString, Opening> opening = new ConcurrentHashMap<>();
@@ -50,6 +56,8 @@ public final class RemoteSessions {
     private static final class Owner {
         private final PeerId client;
         private final long nonceHigh;
+        private final RefusalFence fence;
+        private final ApplyCost cost = new ApplyCost();
 
         /** Whether the client raises its attempt if results are missing. Older builds expect repetitions unasked. */
         private volatile boolean reportsLosses;
@@ -66,7 +74,8 @@ public final class RemoteSessions {
         /** The command whose latency is being measured. */
         private volatile @Nullable Sample sample;
 
-        Owner(PeerId client, long nonceHigh) {
+        Owner(PeerId client, long nonceHigh, RefusalFence fence) {
+            this.fence = fence;
             this.client = client;
             this.nonceHigh = nonceHigh;
         }
@@ -74,7 +83,9 @@ public final class RemoteSessions {
 
     private record Sample(long sequence, long arrivedNanos) {}
 
-    RemoteSessions(ReplicaContext context, RequestCounts counts) {
+    RemoteSessions(ReplicaContext context, RequestCounts counts, CommitTime commitTime, long random) {
+        this.commitTime = commitTime;
+        lastToken = random | 1;
         this.context = context;
         this.counts = counts;
     }
@@ -95,14 +106,31 @@ public final class RemoteSessions {
         return !owners.isEmpty() && owners.containsKey(session);
     }
 
-    /** Returns whether these commands come from the owner of their session, and notes how it asks for results. */
-    public boolean isOwner(PeerId client, ClientCommands commands) {
+    /** Returns null unless these commands come from the owner of their session. Notes how it asks for results. */
+    public @Nullable RefusalFence fenceOfOwner(PeerId client, ClientCommands commands) {
         Owner owner = owners.get(commands.getSession());
-        if (owner == null || !owner.client.equals(client) || owner.nonceHigh != commands.getNonceHigh()) {
-            return false;
+        if (owner == null
+                || !owner.client.equals(client)
+                || owner.nonceHigh != commands.getNonceHigh()
+                || (commands.getToken() != 0 && commands.getToken() != owner.fence.token)) {
+            return null;
         }
         owner.reportsLosses = commands.getReportsLosses();
-        return true;
+        return owner.fence;
+    }
+
+    /** Returns the cost of the commands of all clients. */
+    public ApplyCost applyCost() {
+        return cost;
+    }
+
+    /** Notes how long the state machine has needed for commands of a session. Apply lane. */
+    public void recordCost(long session, int commands, long nanos) {
+        Owner owner = owners.get(session);
+        if (owner != null) {
+            owner.cost.record(commands, nanos);
+            cost.record(commands, nanos);
+        }
     }
 
     /** Notes that commands of a session have arrived, beginning with this one. */
@@ -116,9 +144,17 @@ public final class RemoteSessions {
     public void opened(OpenSession request, long session) {
         Opening waiting = opening.remove(request.toByteString());
         if (waiting != null) {
-            owners.put(session, new Owner(waiting.client(), request.getNonceHigh()));
+            // A client ignores the answer to a repeated request, so its token must stay valid.
+            Owner before = owners.get(session);
+            lastToken += 2;
+            RefusalFence fence = before != null && before.client.equals(waiting.client())
+                    ? before.fence
+                    : new RefusalFence(lastToken, waiting.client(), this);
+            owners.put(session, new Owner(waiting.client(), request.getNonceHigh(), fence));
             OpenedSession.Builder opened = OpenedSession.newBuilder()
                     .setSession(session)
+                    .setToken(fence.token)
+                    .setCommitNanos(commitTime.nanos())
                     .setCommandBytesMax(context.options().commandBytesMax())
                     .setBatchBytesMax(context.options().batchBytesMax());
             send(
@@ -173,6 +209,8 @@ public final class RemoteSessions {
         ClientResults.Builder results = ClientResults.newBuilder()
                 .setSession(session.id())
                 .setIndex(index)
+                .setApplyNanos(owner.cost.nanos())
+                .setCommitNanos(commitTime.nanos())
                 .setFirstSequence(next - replies.size())
                 .setStoredFrom(next - known);
         if (isGap) {

@@ -140,7 +140,8 @@ final class ProposalsTest {
         CompletableFuture<Bytes> sent = add(1).get(0);
         proposals.take(7, PLENTY);
         CompletableFuture<Bytes> kept = add(1).get(0);
-        proposals.expire(1, Optional.of(PeerId.of("b")));
+        proposals.shed(1, Optional.of(PeerId.of("b")));
+        proposals.expire(1);
         assertThatThrownBy(sent::join).hasCauseInstanceOf(ConsensusException.OutcomeUnknown.class);
         assertThatThrownBy(kept::join).hasCauseInstanceOf(ConsensusException.NotLeader.class);
     }
@@ -149,7 +150,7 @@ final class ProposalsTest {
     void expiredCommandsRaiseTheFloor() {
         add(1);
         proposals.take(7, PLENTY);
-        proposals.expire(1, Optional.empty());
+        proposals.expire(1);
         add(1);
         CommandBlock block = proposals.take(7, PLENTY).orElseThrow();
         assertThat(block.first()).isEqualTo(2);
@@ -228,7 +229,7 @@ final class ProposalsTest {
     }
 
     @Test
-    void aFullQueueTakesALimitedNumberOfRenewalsAndNothingElse() {
+    void aFullQueueTakesALimitedNumberOfRenewalsAndNothingElse() throws Exception {
         add(100);
         assertThatThrownBy(() -> renewWith(Bytes.ofLong(1), Bytes.ofLong(1)))
                 .isInstanceOf(ConsensusException.Overloaded.class);
@@ -238,7 +239,10 @@ final class ProposalsTest {
         }
         assertThatThrownBy(() -> renewWith(renewal, renewal)).isInstanceOf(ConsensusException.Overloaded.class);
 
-        proposals.answer(1, Collections.nCopies(100 + RenewalReserve.PLACES, Reply.of(Bytes.EMPTY)));
+        while (proposals.hasUnsent()) {
+            CommandBlock block = proposals.take(7, PLENTY).orElseThrow();
+            proposals.answer(block.first(), Collections.nCopies(commands(block).size(), Reply.of(Bytes.EMPTY)));
+        }
         add(100);
         renewWith(renewal, renewal);
         assertThat(proposals.count()).isEqualTo(101);
@@ -265,7 +269,7 @@ final class ProposalsTest {
     private static Proposals newProposals(int countMax, long bytesMax) {
         Callbacks callbacks = new Callbacks("test", Host.system(), List.of());
         callbacks.close();
-        return new Proposals(countMax, bytesMax, MemoryBudget.of(1L << 30), callbacks);
+        return new Proposals(countMax, bytesMax, 10_000_000_000L, () -> 0, MemoryBudget.of(1L << 30), callbacks);
     }
 
     private static List<Reply> replies(Bytes... replies) {

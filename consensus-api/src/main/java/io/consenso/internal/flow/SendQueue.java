@@ -1,0 +1,289 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.internal.flow;
+
+import io.consenso.ConsensusException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of one sender that wait for a place in its {@link SendWindow}, in order. The sender calls {@link #beginBatch},
+ * takes commands while {@link #next} offers one, and calls {@link #endBatch}. Not thread-safe.
+ */
+public final class SendQueue<T extends SendQueue.Item> {
+    private final long timeoutNanos;
+    private final SendWindow window;
+    private final LoadShedder shedder;
+    private final ArrayDeque<T> ordinary = new ArrayDeque<>(2);
+
+    /** These go first, need no place in the window, and are not shed. */
+    private final ArrayDeque<T> urgent = new ArrayDeque<>(0);
+
+    private long commands;
+    private long bytes;
+    private long lastDeadlineNanos;
+    private boolean hasRenewal;
+
+    /** Whether the last batch has left commands behind. */
+    private boolean isBacklogged;
+
+    private long commandRoom;
+    private long byteRoom;
+    private long batchCommands;
+    private long batchBytes;
+    private long batchDeadlineNanos;
+    private volatile @Nullable Shed lastShed;
+
+    /** One command, or several that share a deadline. */
+    public interface Item {
+        default int commands() {
+            return 1;
+        }
+
+        int bytes();
+
+        long deadlineNanos();
+
+        /** Returns whether it passes the others if they must wait. */
+        default boolean isRenewal() {
+            return false;
+        }
+    }
+
+    /** Items that will never be sent, and their failure if other commands are the reason. */
+    public record Refused<T>(List<T> items, Optional<ConsensusException> overload) {}
+
+    private record Shed(long atNanos, Capacity capacity) {}
+
+    public SendQueue(long timeoutNanos) {
+        this.timeoutNanos = timeoutNanos;
+        window = new SendWindow(timeoutNanos);
+        shedder = new LoadShedder(timeoutNanos);
+    }
+
+    /** Sets how long the state machine needs for one command, and the group for a commit. */
+    public void setTimes(long applyNanos, long commitNanos) {
+        window.setTimes(applyNanos, commitNanos);
+    }
+
+    /** Returns whether a new item would miss its deadline behind the waiting ones. */
+    public boolean refuses(T item, long nowNanos) {
+        return !item.isRenewal() && shedder.refusesBehind(commands, bytes, item.deadlineNanos() - nowNanos);
+    }
+
+    public void add(T item) {
+        ordinary.add(item);
+        count(item, 1);
+        hasRenewal |= item.isRenewal();
+        if (item.commands() > 0) {
+            lastDeadlineNanos = item.deadlineNanos();
+        }
+    }
+
+    public void addUrgent(T item) {
+        urgent.add(item);
+        count(item, 1);
+    }
+
+    /** Lets these items pass the others. */
+    public void promote(Predicate<T> condition) {
+        ordinary.removeIf(item -> condition.test(item) && urgent.add(item));
+    }
+
+    private void promoteRenewals() {
+        if (hasRenewal) {
+            hasRenewal = false;
+            promote(Item::isRenewal);
+        }
+    }
+
+    /** Returns whether an item may be sent now. If the batch stays empty, it needs no {@link #endBatch}. */
+    public boolean beginBatch(long nowNanos) {
+        if (isEmpty()) {
+            return false;
+        }
+        commandRoom = window.commandRoom(extraNanos(nowNanos), nowNanos);
+        byteRoom = Math.max(1, window.byteRoom());
+        if (isBacklogged || commandRoom == 0) {
+            promoteRenewals();
+        }
+        return next() != null;
+    }
+
+    /** A burst that can still succeed gets a larger window as it ages, so that later bursts of others do not displace it. */
+    private long extraNanos(long nowNanos) {
+        long leftNanos = lastDeadlineNanos - nowNanos;
+        boolean canSucceed = !shedder.isShedding() && window.workNanosWith(commands) < (double) leftNanos;
+        return canSucceed ? Math.max(0, timeoutNanos - leftNanos) / 2 : 0;
+    }
+
+    /** Returns the first item if the batch has room for one of its commands. */
+    public @Nullable T next() {
+        T first = urgent.isEmpty() ? ordinary.peek() : urgent.peek();
+        return first != null && (room() > 0 || first.commands() == 0) ? first : null;
+    }
+
+    /** Returns for how many commands of the first item the batch has room. */
+    public long room() {
+        if (!urgent.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        return batchBytes < byteRoom ? commandRoom - batchCommands : 0;
+    }
+
+    /** Moves the first item into the batch. */
+    public void take() {
+        T item = remove();
+        if (item.commands() > 0) {
+            batchCommands += item.commands();
+            batchBytes += item.bytes();
+            batchDeadlineNanos = item.deadlineNanos();
+        }
+    }
+
+    /** Replaces the first item, which has more commands than there is {@link #room} for, with its parts. */
+    public void split(T front, T rest) {
+        count(front, 1);
+        count(rest, 1);
+        count(ordinary.remove(), -1);
+        ordinary.push(rest);
+        ordinary.push(front);
+    }
+
+    /** @param end a position for {@link #answered} that is higher than those of earlier batches */
+    public void endBatch(long end, long nowNanos) {
+        isBacklogged = commands > 0;
+        if (batchCommands > 0) {
+            window.sent(end, batchCommands, batchBytes, batchDeadlineNanos, nowNanos);
+            if (isBacklogged) {
+                shedder.sent(end, batchDeadlineNanos);
+            }
+        }
+        batchCommands = 0;
+        batchBytes = 0;
+    }
+
+    /** Reports that the group has completed the batches up to this position, whether in time or not. */
+    public void answered(long end, long nowNanos) {
+        window.answered(end, shedder.isSaturated(), nowNanos);
+        shedder.answered(end, window.last(), nowNanos);
+    }
+
+    /** Reports that the batches up to this position will get no answer. */
+    public void forget(long end) {
+        window.forget(end);
+        shedder.reset();
+    }
+
+    /** Removes the oldest items as far as they are late, or would be because of the load. Returns null if there are none. */
+    public @Nullable Refused<T> shed(long nowNanos, boolean hasLeader) {
+        boolean isSaturated = hasLeader && shedder.isSaturated();
+        T item = pollLate(nowNanos, isSaturated);
+        if (item == null) {
+            return null;
+        }
+        List<T> items = new ArrayList<>();
+        for (; item != null; item = pollLate(nowNanos, isSaturated)) {
+            items.add(item);
+        }
+        if (isSaturated) {
+            return new Refused<>(items, Optional.of(refusal(nowNanos)));
+        }
+        return new Refused<>(
+                items,
+                hasLeader && window.freeCommands(0) == 0
+                        ? Optional.of(new ConsensusException.Overloaded(
+                                "the command has waited for earlier ones until its deadline"))
+                        : Optional.empty());
+    }
+
+    private @Nullable T pollLate(long nowNanos, boolean isSaturated) {
+        if (isSaturated) {
+            promoteRenewals();
+        }
+        if (isFirstExpired(urgent, nowNanos)) {
+            return removeFrom(urgent);
+        }
+        T first = ordinary.peek();
+        boolean isRefused = isSaturated
+                && first != null
+                && shedder.refusesFirst(
+                        first.deadlineNanos() - nowNanos, lastDeadlineNanos - nowNanos, commands, bytes);
+        return isRefused || isFirstExpired(ordinary, nowNanos) ? removeFrom(ordinary) : null;
+    }
+
+    private boolean isFirstExpired(ArrayDeque<T> items, long nowNanos) {
+        return !items.isEmpty() && items.element().deadlineNanos() - nowNanos <= 0;
+    }
+
+    /** Returns the deadline of the oldest ordinary item, or the given one if that is earlier. Others may ask, as a hint. */
+    public long firstDeadline(long latestNanos) {
+        T first = ordinary.peek();
+        return first == null ? latestNanos : Math.min(latestNanos, first.deadlineNanos());
+    }
+
+    /** Returns the failure of a refused command, and notes it for {@link #shedding}. */
+    public ConsensusException refusal(long nowNanos) {
+        return new ConsensusException.Overloaded("the command would miss its deadline; the group "
+                + noteShedding(nowNanos).describe());
+    }
+
+    public Capacity noteShedding(long nowNanos) {
+        Capacity capacity = window.capacity();
+        lastShed = new Shed(nowNanos, capacity);
+        return capacity;
+    }
+
+    /** Returns the capacity if commands were shed within the last timeout. Any thread. */
+    public Optional<Capacity> shedding(long nowNanos) {
+        Shed shed = lastShed;
+        return shed != null && nowNanos - shed.atNanos() < timeoutNanos
+                ? Optional.of(shed.capacity())
+                : Optional.empty();
+    }
+
+    /** Removes the first item without sending it. */
+    public T remove() {
+        return removeFrom(urgent.isEmpty() ? ordinary : urgent);
+    }
+
+    /** Removes and returns the items that meet the condition. */
+    public List<T> removeIf(Predicate<T> condition) {
+        List<T> removed = new ArrayList<>();
+        urgent.removeIf(item -> condition.test(item) && removed.add(item));
+        ordinary.removeIf(item -> condition.test(item) && removed.add(item));
+        removed.forEach(item -> count(item, -1));
+        return removed;
+    }
+
+    private T removeFrom(ArrayDeque<T> items) {
+        T item = items.remove();
+        count(item, -1);
+        return item;
+    }
+
+    private void count(T item, long sign) {
+        commands += sign * item.commands();
+        bytes += sign * item.bytes();
+        if (commands == 0) {
+            isBacklogged = false;
+            shedder.reset();
+        }
+    }
+
+    public boolean isEmpty() {
+        return ordinary.isEmpty() && urgent.isEmpty();
+    }
+
+    public long commands() {
+        return commands;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+}
