@@ -96,6 +96,9 @@ final class Calls {
         /** Whether the query has another target, and waits for its replica to withdraw it. */
         private boolean isWithdrawing;
 
+        /** Whether the last word of its replica was that the state machine is behind with its queries. */
+        private boolean isBacklogged;
+
         /** Since when only the substitute of a {@link FallbackTarget} answers. */
         private OptionalLong fallbackSinceNanos = OptionalLong.empty();
 
@@ -195,7 +198,7 @@ final class Calls {
             if (call.caller.hasLeft()) {
                 open.remove(call.request.getId());
             } else if (call.isLate(nowNanos)) {
-                giveUp(call, call.notForwarded.map(this::notLeader).orElseGet(routes::unanswered));
+                giveUp(call, lateness(call));
             } else if (route(call, nowNanos) && call.backoff.tryNow(nowNanos)) {
                 if (call.isDeclined) {
                     send(call, nowNanos);
@@ -209,6 +212,12 @@ final class Calls {
         doubtful.forEach((peer, calls) -> ask(peer, calls, nowNanos));
     }
 
+    private ConsensusException lateness(Call call) {
+        return call.isBacklogged && call.sentTo.isPresent()
+                ? new ConsensusException.Overloaded("the state machine did not answer the query before its deadline")
+                : call.notForwarded.map(this::notLeader).orElseGet(routes::unanswered);
+    }
+
     /** Sends the request if it has a new target. Returns whether the target has got it before. */
     private boolean route(Call call, long nowNanos) {
         Optional<PeerId> before = call.sentTo;
@@ -217,6 +226,7 @@ final class Calls {
         if (wanted.isEmpty()) {
             routes.search(nowNanos);
         } else if (!call.sentTo.equals(before)) {
+            call.isBacklogged = false;
             call.backoff.restart(nowNanos);
             send(call, nowNanos);
         }
@@ -253,6 +263,8 @@ final class Calls {
         }
         if (call.request.getQuery().getTimeoutNanos() != 0) {
             call.request.getQueryBuilder().setTimeoutNanos(Math.max(1, call.deadlineNanos - nowNanos));
+        } else if (call.request.hasQuery()) {
+            call.request.getQueryBuilder().setWaitNanos(Math.max(1, call.deadlineNanos - nowNanos));
         }
         routes.send(call.sentTo.orElseThrow(), call.request);
     }
@@ -285,6 +297,8 @@ final class Calls {
                     || reply.getId() - call.sentAtId <= 0) {
                 continue;
             }
+            call.isBacklogged =
+                    call.request.hasQuery() && reply.getLocation().getAwaited().getBacklog();
             boolean isMissing = missing.contains(call.request.getId());
             boolean isConfirmed = isOlderBuild || (!isMissing && reply.getId() == call.question.getAsLong());
             if (running.contains(call.request.getId())) {
@@ -311,6 +325,9 @@ final class Calls {
         } else if (isRepeatedAfter(reply.getFailure(), call)) {
             if (call.sentTo.equals(Optional.of(from))) {
                 call.isDeclined = true;
+                if (!call.isLate(nowNanos)) {
+                    call.isBacklogged = reply.getFailure().getBusy();
+                }
                 // A query that outlasts the timeout of this replica would do so on the next one, too.
                 call.hasBegun &= reply.getFailure().getBusy();
             }

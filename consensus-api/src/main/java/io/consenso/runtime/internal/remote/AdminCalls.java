@@ -13,6 +13,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.ClientFrame;
@@ -125,6 +126,10 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof AnswerBackpressure.Refused refused) {
             return RemoteCalls.refusal(refused.isOverloaded());
+        } else if (cause instanceof Read.Shed) {
+            ClientReply.Builder refusal = RemoteCalls.refusal(true);
+            refusal.getFailureBuilder().setMessage(String.valueOf(cause.getMessage()));
+            return refusal;
         }
         String message = cause instanceof ConsensusException
                 ? String.valueOf(cause.getMessage())

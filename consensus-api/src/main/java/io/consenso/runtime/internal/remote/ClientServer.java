@@ -91,7 +91,7 @@ public final class ClientServer implements Transport.Receiver {
         admin = new AdminCalls(context, replica);
         ReplicaOptions options = context.options();
         memory = context.node().clientMemory().openGroup();
-        calls = new RemoteCalls(context, sessions, memory);
+        calls = new RemoteCalls(context, loop.requests(), memory);
         intake = new CommandIntake(context, replica, loop, admission);
         feed = new RemoteFeed(context, replica);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
@@ -339,7 +339,7 @@ public final class ClientServer implements Transport.Receiver {
             backpressure.requireForQuery(client);
             begin.run();
         };
-        Read.Remote remote = new Read.Remote(check, query.getRenewsLease());
+        Read.Remote remote = new Read.Remote(check, query.getRenewsLease(), query.getWaitNanos());
         if (query.getTimeoutNanos() == 0) {
             return replica.query(frame.query(), mode(query), remote);
         }

@@ -3,6 +3,8 @@
 package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.request.LocalRequests;
+import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.core.request.RemoteSessions;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -42,6 +44,7 @@ final class RemoteCalls {
 
     private final ReplicaContext context;
     private final RemoteSessions sessions;
+    private final Reads reads;
     private final MemoryBudget.Account memory;
     private final Map<Id, Call> calls = new ConcurrentHashMap<>();
     private final ArrayDeque<Id> finished = new ArrayDeque<>();
@@ -87,9 +90,10 @@ final class RemoteCalls {
         }
     }
 
-    RemoteCalls(ReplicaContext context, RemoteSessions sessions, MemoryBudget.Account memory) {
+    RemoteCalls(ReplicaContext context, LocalRequests requests, MemoryBudget.Account memory) {
         this.context = context;
-        this.sessions = sessions;
+        sessions = requests.remote();
+        reads = requests.reads();
         this.memory = memory;
         int queriesMax = context.options().pendingCommandsMax();
         queries = new CallClass(context, queriesMax, Kind.CALLS);
@@ -183,7 +187,11 @@ final class RemoteCalls {
     private boolean refuse(Id id, ClientRequest request, boolean isOverloaded) {
         sessions.counts().refusals().increment();
         if (!ClientFrame.isChange(request)) {
-            sessions.send(id.client(), refusal(isOverloaded).setId(id.number()));
+            ClientReply.Builder reply = refusal(isOverloaded).setId(id.number());
+            reply.getFailureBuilder()
+                    .setBusy(request.hasQuery()
+                            && reads.hasBacklog(context.host().nanoTime()));
+            sessions.send(id.client(), reply);
         }
         calls.remove(id);
         return false;
@@ -223,7 +231,8 @@ final class RemoteCalls {
 
     /** Returns which of the requests in the question are not in progress, and which are running queries. */
     AwaitedCalls report(PeerId client, ClientRequest question) {
-        AwaitedCalls.Builder report = AwaitedCalls.newBuilder();
+        AwaitedCalls.Builder report = AwaitedCalls.newBuilder()
+                .setBacklog(reads.hasBacklog(context.host().nanoTime()));
         Stream.concat(question.getAwaitedList().stream(), question.getWithdrawnList().stream())
                 .limit(AWAITED_MAX)
                 .forEach(number -> {

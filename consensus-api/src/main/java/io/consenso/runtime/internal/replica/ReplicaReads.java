@@ -86,6 +86,9 @@ final class ReplicaReads {
             long now = context.host().nanoTime();
             long deadline =
                     mode.timeout().isPresent() ? now + mode.timeout().get().toNanos() : context.deadline(now);
+            if (remote != null && remote.waitNanos() > 0) {
+                deadline = now + Math.min(deadline - now, remote.waitNanos());
+            }
             Read read = new Read(query, mode.trustsLease(), remote, future, deadline);
             read.readWith(function);
             read.runAtBarrier(atBarrier);

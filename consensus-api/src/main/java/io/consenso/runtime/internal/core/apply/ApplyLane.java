@@ -134,7 +134,14 @@ public final class ApplyLane {
                 .map(viewable -> new Views(context.name(), viewable))
                 .orElse(null);
         queries = new QueryRunner(
-                context, machine, views(), requests, this::isEnding, this::reportFault, this::serveLater);
+                context,
+                machine,
+                views(),
+                requests,
+                this::isEnding,
+                this::reportFault,
+                this::serveLater,
+                this::nextStep);
         tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped, queries::deliver);
         applyingCommitted = tasks.timed(this::applyCommitted);
         leaderWork = new LeaderWork(applier, position, this::fail);

@@ -43,6 +43,7 @@ final class QueryRunner {
     private final BooleanSupplier isEnding;
     private final Consumer<Throwable> fault;
     private final Runnable sliceEnded;
+    private final Runnable progress;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
     private final QuerySlices slices;
     private final BiConsumer<Read, Bytes> completing = this::complete;
@@ -61,6 +62,7 @@ final class QueryRunner {
      * @param isEnding whether the state machine must not be called any more
      * @param fault halts the replica, on any thread
      * @param sliceEnded calls {@link #beginSlice} and {@link #serveUpTo} after the work that waits for the lane
+     * @param progress notes that the lane does not hang
      */
     QueryRunner(
             ReplicaContext context,
@@ -69,7 +71,8 @@ final class QueryRunner {
             LocalRequests requests,
             BooleanSupplier isEnding,
             Consumer<Throwable> fault,
-            Runnable sliceEnded) {
+            Runnable sliceEnded,
+            Runnable progress) {
         this.machine = machine;
         disk = machine.feature(DiskState.class);
         this.views = views.orElse(null);
@@ -82,6 +85,7 @@ final class QueryRunner {
         this.isEnding = isEnding;
         this.fault = fault;
         this.sliceEnded = sliceEnded;
+        this.progress = progress;
     }
 
     void add(long atIndex, List<Read> queries) {
@@ -116,6 +120,8 @@ final class QueryRunner {
             now = host.nanoTime();
             if (slices.spend(read, start, now)) {
                 sliceEnded.run();
+            } else if (slices.isExtended()) {
+                progress.run();
             }
         }
     }

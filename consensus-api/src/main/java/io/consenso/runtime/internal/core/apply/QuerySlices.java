@@ -46,6 +46,10 @@ final class QuerySlices {
         return spentNanos < lengthNanos && !waiting.isEmpty();
     }
 
+    boolean isExtended() {
+        return isExtended;
+    }
+
     Read next(long nowNanos) {
         return waiting.next(nowNanos);
     }

@@ -52,8 +52,18 @@ public final class Read {
      * of a local one.
      *
      * @param check throws if the query should not run any more
+     * @param waitNanos how long the client still waits, or 0 if it has not said so
      */
-    public record Remote(Runnable check, boolean renewsLease) {}
+    public record Remote(Runnable check, boolean renewsLease, long waitNanos) {}
+
+    /** Ends a shed query that its remote client must not repeat. */
+    public static final class Shed extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private Shed(ConsensusException.Overloaded cause) {
+            super(cause.getMessage(), null, false, false);
+        }
+    }
 
     /** @param remote null for a query of this process */
     public Read(
@@ -100,7 +110,9 @@ public final class Read {
 
     private void requireWanted() {
         if (refusal != null) {
-            throw refusal;
+            // A client that may wait longer than this replica can still succeed with a repetition.
+            boolean isFinal = remote != null && (hasOwnDeadline || remote.waitNanos() == timeoutNanos());
+            throw isFinal ? new Shed(refusal) : refusal;
         } else if (remote != null) {
             remote.check().run();
         }

@@ -12,9 +12,13 @@ import io.consenso.ReadMode;
 import io.consenso.StateMachine;
 import io.consenso.StateView;
 import io.consenso.ViewableState;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +38,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
     private boolean hasViews;
     private int runs;
     private int successes;
+    private int clients;
 
     private class Slow implements StateMachine {
         private final PeerId peer;
@@ -145,6 +150,58 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
         }
 
         assertSucceed(all);
+    }
+
+    @Test
+    void aMemberStaysReadyDuringABurst() {
+        start(false);
+        var burst = burst(95, cost(), this::ask);
+        run(9_000);
+
+        assertThat(cluster.replica(leader).orElseThrow().health().isReady()).isTrue();
+        assertSucceed(burst);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 2, 10", "true, 10, 10", "false, 10, 2", "false, 2, 20"})
+    void aDistantClientKeepsItsGoodput(boolean views, int factor, int timeoutSeconds) {
+        start(views);
+        delayMessages(20, 0);
+
+        assertSurvivesPeak(factor, timeoutSeconds, connect(timeoutSeconds));
+    }
+
+    @Test
+    void clientsWithOneQueryEachKeepTheirGoodput() {
+        start(false);
+        var idle = new ArrayDeque<>(Stream.generate(() -> connect(2)).limit(50).toList());
+
+        assertSurvivesPeak(2, 2, millis -> {
+            var client = idle.remove();
+            var answer = client.apply(millis);
+            var unused = answer.whenComplete((value, failure) -> idle.add(client));
+            return answer;
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 10, 30})
+    void theBurstOfAClientMayFillItsOwnTimeout(int timeoutSeconds) {
+        start(false);
+
+        assertSucceed(burst(timeoutSeconds * CAPACITY * 8 / 10, cost(), connect(timeoutSeconds)));
+    }
+
+    private LongFunction<CompletableFuture<Bytes>> connect(int timeoutSeconds) {
+        SimulatedNode process = node(PeerId.of("client" + clients++));
+        process.start();
+        run(1);
+        ClientOptions limits = ClientOptions.defaults().withRequestTimeout(Duration.ofSeconds(timeoutSeconds));
+        Client client = cluster.await(
+                process.call(() -> CompletableFuture.completedFuture(
+                        Client.open(process.transport(), GROUP, limits, process.host()))),
+                SOON);
+        return millis -> process.call(() -> client.query(Bytes.ofLong(millis)));
     }
 
     private void start(boolean views) {
