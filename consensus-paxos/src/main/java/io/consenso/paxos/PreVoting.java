@@ -13,16 +13,18 @@ import org.jspecify.annotations.Nullable;
  * Runs a pre-vote: asks the voters whether this replica could win an election. A pre-vote disturbs no leader and
  * changes no durable state, so it is repeated after a short timeout.
  *
- * <p>Late answers count: those to earlier attempts, and the promises for a ballot that has just timed out.
+ * <p>Late answers count: those to the last attempts, and the promises for a ballot that has just timed out.
  */
 final class PreVoting extends Phase {
     /** After this many doublings, the timeout is between half an election timeout and a whole one. */
     private static final int DOUBLINGS_MAX = 2;
 
-    /** The attempts of one pre-vote have consecutive numbers. */
-    private final long firstAttempt;
+    /** An answer to an older attempt shows a queue in which a ballot would only be further load. */
+    private static final int EARLIER_ATTEMPTS_MAX = 2;
 
+    /** The attempts of one pre-vote have consecutive numbers. */
     private final long attempt;
+
     private final @Nullable Preparing expired;
     private final int doublings;
     private final long deadline;
@@ -35,15 +37,14 @@ final class PreVoting extends Phase {
 
     /** @param expired the phase 1 that has timed out for lack of promises */
     PreVoting(PaxosState state, @Nullable Preparing expired) {
-        this(state, expired, state.nextRandom(), 0, 0);
+        this(state, expired, state.nextRandom(), 0);
     }
 
-    private PreVoting(PaxosState state, @Nullable Preparing expired, long firstAttempt, long retries, int doublings) {
+    private PreVoting(PaxosState state, @Nullable Preparing expired, long attempt, int doublings) {
         super(state);
         this.expired = expired;
-        this.firstAttempt = firstAttempt;
         this.doublings = doublings;
-        attempt = firstAttempt + retries;
+        this.attempt = attempt;
         deadline = state.now()
                 + (state.delays().retryNanos()
                         << Math.max(doublings, state.delays().beginAttempt()));
@@ -57,7 +58,7 @@ final class PreVoting extends Phase {
     PreVoting retry() {
         state().delays().timedOut(state().now() - deadline);
         int next = isAnswered ? doublings : Math.min(doublings + 1, DOUBLINGS_MAX);
-        return new PreVoting(state(), expired, firstAttempt, attempt - firstAttempt + 1, next);
+        return new PreVoting(state(), expired, attempt + 1, next);
     }
 
     /** Returns the phase 1 that had timed out, if a late promise lets it continue. */
@@ -97,10 +98,11 @@ final class PreVoting extends Phase {
 
     @Override
     void onPollReply(PeerId from, Message.PollReply reply) {
-        if (Long.compareUnsigned(reply.attempt() - firstAttempt, attempt - firstAttempt) <= 0) {
-            if (reply.attempt() != attempt) {
-                state().delays().late();
-            }
+        long age = attempt - reply.attempt();
+        if (age != 0) {
+            state().delays().late();
+        }
+        if (age >= 0 && age <= EARLIER_ATTEMPTS_MAX) {
             isAnswered = true;
             if (reply.granted()) {
                 granted.add(from);

@@ -65,7 +65,8 @@ final class Preparing extends Phase {
             state().sendPromised(voter, new Message.Prepare(promises.ballot(), from, predecessor));
             asked.add(voter);
         }
-        askAgainAt = state().now() + state().electionTimeoutNanos() / 4;
+        // The requests back off too, but must arrive before the election timers of the voters end.
+        askAgainAt = state().now() + state().electionTimeoutNanos() / 4 * Math.max(1, doublings);
     }
 
     @Override

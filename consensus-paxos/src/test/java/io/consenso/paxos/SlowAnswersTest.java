@@ -121,6 +121,17 @@ class SlowAnswersTest {
         assertThat(harness.poll().wakeAtNanos() - harness.now).isLessThanOrEqualTo(T / 4);
     }
 
+    @Test
+    void aVeryLateAnswerStartsNoBallot() {
+        EngineHarness harness = new EngineHarness().start();
+        Message.Poll first = nextPoll(harness);
+        for (int i = 0; i < 3; i++) {
+            nextPoll(harness);
+        }
+        harness.receive(N2, new Message.PollReply(0, first.attempt(), true, 0));
+        assertThat(sent(harness.poll(), N2, Message.Prepare.class)).isEmpty();
+    }
+
     private static Message.Poll nextPoll(EngineHarness harness) {
         for (int i = 0; i < 300; i++) {
             List<Message.Poll> polls = sent(harness.passTime(T / 100).pollAndPersist(), N2, Message.Poll.class);
