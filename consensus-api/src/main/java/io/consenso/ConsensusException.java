@@ -82,7 +82,10 @@ public abstract sealed class ConsensusException extends RuntimeException {
         }
     }
 
-    /** Too many requests are waiting on this replica. The request was not applied. Retry after a delay. */
+    /**
+     * Too many requests are waiting, so this one has no room or would miss its deadline. The request was not applied. Retry
+     * after a delay.
+     */
     public static final class Overloaded extends ConsensusException {
         private static final long serialVersionUID = 1L;
 

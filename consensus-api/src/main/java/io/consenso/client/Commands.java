@@ -387,7 +387,7 @@ final class Commands {
                 sent.get(results.getFirstSequence() + i).result = results.getResults(i);
             }
         }
-        finishBelow(results.getStoredFrom(), "applied, but its reply is no longer stored");
+        finishBelow(results.getStoredFrom(), "it was probably applied, but its reply is no longer stored");
         if (results.getResultsCount() > 0) {
             applyNanos = results.getApplyNanos();
             unsent.setTimes(applyNanos, results.getCommitNanos());

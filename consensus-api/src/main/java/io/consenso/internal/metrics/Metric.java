@@ -13,6 +13,7 @@ public enum Metric {
     REFUSALS(Kind.COUNTER, "refusals", "Requests that this replica has refused at once, or has shed"),
     SHEDDING_COMMANDS(
             Kind.GAUGE, "shedding.commands", "Commands completed per second while others are shed, or else 0"),
+    SHEDDING_QUERIES(Kind.GAUGE, "shedding.queries", "Queries completed per second while others are shed, or else 0"),
     TIMERS(Kind.GAUGE, "timers", "Timers that have not fired, with those of leases"),
     TIMER_FAILURES(Kind.COUNTER, "timer.failures", "Timers whose command has thrown on this replica"),
     FEED_BYTES(Kind.GAUGE, "feed.bytes", "The events that this replica keeps, in the heap and on disk"),

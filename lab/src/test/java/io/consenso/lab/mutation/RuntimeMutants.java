@@ -289,19 +289,17 @@ final class RuntimeMutants {
                         "A command that is reported as not applied is never applied.",
                         "Proposals",
                         "new ConsensusException.OutcomeUnknown(\"no reply from the group before the deadline\")",
-                        "new ConsensusException.NotLeader(\"no reply from the group before the deadline\", leader)",
+                        "new ConsensusException.NotLeader(\"no reply from the group before the deadline\", Optional.empty())",
                         "ReplicaProposalTest#r40_aCommandThatWasSentAndNotAnsweredInTimeIsUnknownAndAppliedAtMostOnce"),
                 mutant(
                         "unknown-outcome-reported-as-halted",
                         "If a replica stops, commands that were sent fail with an unknown outcome.",
                         "Proposals",
                         """
-                        sent -> sent
-                                ? new ConsensusException.OutcomeUnknown(
-                                        "this replica stopped before the reply arrived: " + reason.getMessage())
-                                : reason);
+                        new ConsensusException.OutcomeUnknown(
+                                "this replica stopped before the reply arrived: " + reason.getMessage()));
                         """,
-                        "sent -> reason);",
+                        "reason);",
                         "ReplicaCloseTest#unsentCommandsFailAsHaltedAndSentOnesAsUnknown"),
                 mutant(
                         "reply-given-to-the-wrong-command",

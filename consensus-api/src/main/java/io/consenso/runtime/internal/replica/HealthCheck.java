@@ -49,7 +49,13 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private Optional<String> shedding() {
-        return parts.loop.batcher().shedding().map(Capacity::describe);
+        double queries = parts.requests.reads().shedRate(context.host().nanoTime());
+        return joined(
+                parts.loop.batcher().shedding().map(Capacity::describe),
+                queries == 0
+                        ? Optional.empty()
+                        : Optional.of("sheds load above about " + Math.max(1, Math.round(queries))
+                                + " queries per second, limited by the state machine"));
     }
 
     /** Adds the holds of a ready replica, because the status for remote clients has no field for them. */

@@ -46,6 +46,8 @@ final class ReplicaMeasures extends ReplicaFigures {
             case REFUSALS -> counts.refusals().doubleValue();
             case SHEDDING_COMMANDS ->
                 parts.loop.batcher().shedding().map(Capacity::perSecond).orElse(0.0);
+            case SHEDDING_QUERIES ->
+                parts.requests.reads().shedRate(parts.loop.context().host().nanoTime());
             case TIMERS -> (double) parts.features.effects.timers().timers().count();
             case TIMER_FAILURES ->
                 (double) parts.features.effects.timers().failures().count();

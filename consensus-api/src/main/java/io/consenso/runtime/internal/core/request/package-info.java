@@ -14,8 +14,8 @@
  *       that follow.
  *   <li>The engine refuses a proposal. The leader keeps the entry and proposes it again.
  *   <li>A deadline passes. The command fails with {@code OutcomeUnknown} if it was ever sent, otherwise with
- *       {@code NotLeader}. The next block, possibly an empty one, raises the floor, and the leader drops waiting
- *       commands below it.
+ *       {@code NotLeader}, or with {@code Overloaded} if it has waited for earlier commands. The next block, possibly
+ *       an empty one, raises the floor, and the leader drops waiting commands below it.
  * </ul>
  *
  * <p>If the session has expired when a block is applied, the replica opens a new one, and repeats the commands that it
