@@ -53,6 +53,7 @@ tests library      300 openssl        'cli/|consensus-(?!raft|paxos|storage-rock
 tests integrations 240 openssl        'integrations/'
 tests examples     240 $servers       'examples/(?!etcd-server)'
 tests etcd-trial   300 -              'examples/etcd-server/.*/trial/'
+tests etcd-compare 240 $servers       'examples/etcd-server/.*/compare/'
 tests etcd-rest    360 $servers       'examples/etcd-server/(?!.*/(trial|compare)/)'
 tests autopilot    360 -              "$runtime/autopilot/"
 tests runtime-a-l  300 -              "$runtime/(?!autopilot/)[a-l]"
@@ -60,7 +61,6 @@ tests runtime-rest 300 -              "(?!$runtime/[a-l])tests/runtime/"
 tests partitions   360 -              'tests/partitions/'
 tests others       300 $servers,$jdks 'tests/(?!runtime|partitions)'
 tests lab          240 -              'lab/(?!.*MutantTest)'
-step soak tests-etcd-comparison 1800 $servers all_tests 'examples/etcd-server/.*/compare/'
 
 # scenario ENGINES NAME BUDGET PROGRAMS TEXT: the release check runs it with these engines, and the soak with the others.
 scenario() {

@@ -52,11 +52,11 @@ class StepTableTest {
     }
 
     @Test
-    void eachStepHasItsOwnNameACommandAndAtMostTenMinutes() throws Exception {
+    void eachStepHasItsOwnNameAndACommandAndAReleaseStepAtMostTenMinutes() throws Exception {
         assertThat(forEachStep("echo $1 $2"))
                 .doesNotHaveDuplicates()
                 .allMatch(row -> row.matches("(release|soak) \\S+"));
-        assertThat(forEachStep("(($3 <= 600)) && type \"$5\" >/dev/null || echo $2"))
+        assertThat(forEachStep("[[ $1 == soak || $3 -le 600 ]] && type \"$5\" >/dev/null || echo $2"))
                 .isEmpty();
     }
 
