@@ -130,10 +130,10 @@ final class Commands {
         }
     }
 
-    Commands(Routes routes, Completions completions, ClientOptions options, RandomGenerator random) {
+    Commands(Routes routes, Completions completions, ClientOptions options, long timeoutNanos, RandomGenerator random) {
         this.routes = routes;
         this.completions = completions;
-        unsent = new SendQueue<>(options.requestTimeout().toNanos());
+        unsent = new SendQueue<>(timeoutNanos);
         versions = new VersionCheck(routes);
         open = OpenSession.newBuilder()
                 .setNonceHigh(random.nextLong())
@@ -359,6 +359,7 @@ final class Commands {
             }
         }
         unsent.setTimes(applyNanos, opened.getCommitNanos());
+        unsent.setCostHidden(opened.getExecutesFirst());
         session = opened;
         isOpen = true;
         usedAtNanos = nowNanos;
@@ -374,7 +375,7 @@ final class Commands {
         }
         finishBelow(0, "");
         if (sent.first() >= end) {
-            unsent.answered(end, nowNanos);
+            unsent.refused(end, nowNanos);
         }
     }
 

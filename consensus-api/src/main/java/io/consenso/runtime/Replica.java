@@ -206,7 +206,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /**
      * Runs the action and sends the commands and queries that it submits together, when it returns. A server that has
      * read several requests from its sockets submits all of them in one batch. They then share a log entry, a write to
-     * each disk and a round of messages, which is much faster.
+     * each disk and a round of messages, which is much faster. Flow control may split a large batch.
      *
      * <p>The action runs on the calling thread. It must not wait for replies, because its requests are not sent yet.
      * Callbacks of successful futures are batches, too: requests that they submit on this replica are sent together.

@@ -65,7 +65,9 @@ final class LoadShedder {
         isShedding |= isSaturated()
                 && firstLeftNanos < withMargin(Math.min(older.nanos(), newer.nanos()))
                 && lastLeftNanos < nanosFor(commands, bytes);
-        return refusesBehind(0, 0, firstLeftNanos);
+        // If no younger command gains from the refusal, it comes only just in time to reach a remote client.
+        return refusesBehind(0, 0, firstLeftNanos)
+                && (!refusesBehind(0, 0, lastLeftNanos) || firstLeftNanos < withMargin(0));
     }
 
     /** Returns whether to refuse a command that would wait behind these. */

@@ -70,6 +70,11 @@ public final class SendQueue<T extends SendQueue.Item> {
         window.setTimes(applyNanos, commitNanos);
     }
 
+    /** Sets whether the leader executes commands before it logs them. Only the time of the answers shows that cost. */
+    public void setCostHidden(boolean isHidden) {
+        window.setCostHidden(isHidden);
+    }
+
     /** Returns whether a new item would miss its deadline behind the waiting ones. */
     public boolean refuses(T item, long nowNanos) {
         return !item.isRenewal() && shedder.refusesBehind(commands, bytes, item.deadlineNanos() - nowNanos);
@@ -89,8 +94,16 @@ public final class SendQueue<T extends SendQueue.Item> {
         count(item, 1);
     }
 
-    /** Lets these items pass the others. */
-    public void promote(Predicate<T> condition) {
+    /** Lets these items pass the others and the window, unless they are too much work for that. */
+    public void promoteIfFew(Predicate<T> condition) {
+        long promoted =
+                ordinary.stream().filter(condition).mapToLong(Item::commands).sum();
+        if (promoted == 1 || window.workNanosWith(promoted) < timeoutNanos / 3.0) {
+            promote(condition);
+        }
+    }
+
+    private void promote(Predicate<T> condition) {
         ordinary.removeIf(item -> condition.test(item) && urgent.add(item));
     }
 
@@ -107,6 +120,11 @@ public final class SendQueue<T extends SendQueue.Item> {
             return false;
         }
         commandRoom = window.commandRoom(extraNanos(nowNanos), nowNanos);
+        if (shedder.refusesBehind(0, 0, lastDeadlineNanos - nowNanos)) {
+            // Probably none can succeed. One at a time wastes little, and shows if they are cheaper than the earlier
+            // ones.
+            commandRoom = window.isEmpty() ? 1 : 0;
+        }
         byteRoom = Math.max(1, window.byteRoom());
         if (isBacklogged || commandRoom == 0) {
             promoteRenewals();
@@ -117,8 +135,11 @@ public final class SendQueue<T extends SendQueue.Item> {
     /** A burst that can still succeed gets a larger window as it ages, so that later bursts of others do not displace it. */
     private long extraNanos(long nowNanos) {
         long leftNanos = lastDeadlineNanos - nowNanos;
-        boolean canSucceed = !shedder.isShedding() && window.workNanosWith(commands) < (double) leftNanos;
-        return canSucceed ? Math.max(0, timeoutNanos - leftNanos) / 2 : 0;
+        long ageNanos = Math.max(0, timeoutNanos - leftNanos);
+        // The oldest batch is probably applied in part.
+        long doneNanos = Math.min(ageNanos, window.ageNanos(nowNanos));
+        boolean canSucceed = !shedder.isShedding() && window.workNanosWith(commands) < (double) (leftNanos + doneNanos);
+        return canSucceed ? ageNanos + doneNanos : 0;
     }
 
     /** Returns the first item if the batch has room for one of its commands. */
@@ -169,8 +190,13 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Reports that the group has completed the batches up to this position, whether in time or not. */
     public void answered(long end, long nowNanos) {
-        window.answered(end, shedder.isSaturated(), nowNanos);
+        window.answered(end, nowNanos);
         shedder.answered(end, window.last(), nowNanos);
+    }
+
+    /** Reports that the leader has refused the batches up to this position. */
+    public void refused(long end, long nowNanos) {
+        window.refused(end, nowNanos);
     }
 
     /** Reports that the batches up to this position will get no answer. */
@@ -195,7 +221,7 @@ public final class SendQueue<T extends SendQueue.Item> {
         }
         return new Refused<>(
                 items,
-                hasLeader && window.freeCommands(0) == 0
+                hasLeader && window.freeCommands(0, nowNanos) == 0
                         ? Optional.of(new ConsensusException.Overloaded(
                                 "the command has waited for earlier ones until its deadline"))
                         : Optional.empty());
@@ -233,6 +259,7 @@ public final class SendQueue<T extends SendQueue.Item> {
     }
 
     public Capacity noteShedding(long nowNanos) {
+        window.noteOverload(nowNanos);
         Capacity capacity = window.capacity();
         lastShed = new Shed(nowNanos, capacity);
         return capacity;

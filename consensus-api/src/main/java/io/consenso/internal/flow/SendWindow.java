@@ -12,14 +12,17 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits.
  *   <li>Links and disks must be able to carry their bytes in a fifth of the timeout, at the rate of the last answer.
- *   <li>Their number grows by a factor with each answer, because the next commands may cost more than the last ones. It
- *       shrinks if answers are slow for any other reason.
+ *   <li>Their number grows by a factor with each answer, because the next commands may cost more than the last ones.
  * </ul>
+ *
+ * <p>Slow answers alone are no proof that this sender has too much under way, because slow syncs or other senders may cause them.
+ * Only after commands were late or shed does the window shrink until answers take a quarter of the timeout, whatever the cause.
  *
  * <p>A command that has expired keeps its place until it or a later one is answered, because its work may remain.
  */
 final class SendWindow {
     private static final int GROWTH_MAX = 64;
+    private static final int FIRST_COMMANDS = 128;
     private static final long FIRST_BYTES = 2 << 20;
     private static final long BYTES_MIN = 32 << 10;
     private static final int BATCHES_MAX = 4_096;
@@ -34,13 +37,18 @@ final class SendWindow {
     private long answeredBytes;
 
     private long activeAtNanos;
+    private long overloadedUntilNanos = Long.MIN_VALUE;
     private long applyNanos;
     private long commitNanos;
+    private boolean isCostHidden;
 
     /** The time of an answer that has waited for few bytes. A smaller window would not shorten it. */
     private long baseNanos;
 
-    private long commandsMax = GROWTH_MAX;
+    /** The shortest time of an answer since the last pause. Unlike the base, it does not rise with the queues of others. */
+    private long fastestNanos = Long.MAX_VALUE;
+
+    private long commandsMax = FIRST_COMMANDS;
     private long bytesMax = FIRST_BYTES;
     private Sample last = new Sample(0, 0, 1);
 
@@ -72,6 +80,10 @@ final class SendWindow {
         commitNanos = newCommitNanos;
     }
 
+    void setCostHidden(boolean isHidden) {
+        isCostHidden = isHidden;
+    }
+
     /** Returns how long the state machine needs for the commands under way and these. */
     double workNanosWith(long moreCommands) {
         return (double) (sentCommands - answeredCommands + moreCommands) * (double) applyNanos;
@@ -84,20 +96,39 @@ final class SendWindow {
      * @param extraNanos how much more work than usual may wait for the state machine
      */
     long commandRoom(long extraNanos, long nowNanos) {
-        if (batches.isEmpty() && nowNanos - activeAtNanos > timeoutNanos / 10) {
+        if (batches.isEmpty() && nowNanos >= overloadedUntilNanos && nowNanos - activeAtNanos > timeoutNanos / 10) {
             // After a pause, the application may do something else.
-            commandsMax = GROWTH_MAX;
+            commandsMax = FIRST_COMMANDS;
+            fastestNanos = Long.MAX_VALUE;
         }
-        long free = freeCommands(extraNanos);
+        long free = freeCommands(extraNanos, nowNanos);
         return free == 0 && mustProbe(nowNanos) ? 1 : free;
     }
 
-    long freeCommands(long extraNanos) {
+    long freeCommands(long extraNanos, long nowNanos) {
         long applicable = 1 + (timeoutNanos / 20 + 3 * commitNanos + extraNanos) / Math.max(1, applyNanos);
-        // With slow commits, growing step by step would use up the deadline.
-        long limit = commitNanos > timeoutNanos / 20 ? applicable : Math.min(applicable, commandsMax);
-        long room = Math.min(limit - (sentCommands - answeredCommands), (applicable + 1) / 2);
+        long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
+        long room = Math.min(limit - (sentCommands - answeredCommands), ((isCostHidden ? limit : applicable) + 1) / 2);
         return byteRoom() > 0 ? Math.max(0, room) : 0;
+    }
+
+    /** With slow answers, growing step by step would use up the deadline. */
+    private boolean isGrowthTooSlow(long nowNanos) {
+        return nowNanos >= overloadedUntilNanos
+                && (commitNanos > timeoutNanos / 20 || (!isCostHidden && ageNanos(nowNanos) > timeoutNanos / 4));
+    }
+
+    /** Returns how long the oldest batch has been under way. */
+    long ageNanos(long nowNanos) {
+        return isEmpty() ? 0 : nowNanos - batches.element().sentAtNanos();
+    }
+
+    boolean isEmpty() {
+        return batches.isEmpty();
+    }
+
+    void noteOverload(long nowNanos) {
+        overloadedUntilNanos = nowNanos + timeoutNanos;
     }
 
     long byteRoom() {
@@ -142,28 +173,41 @@ final class SendWindow {
         remove(end);
     }
 
-    /** @param isSaturated whether the sender has lately had more commands than the group took */
-    void answered(long end, boolean isSaturated, long nowNanos) {
-        Batch batch = remove(end);
-        if (batch != null) {
-            activeAtNanos = nowNanos;
-            last = new Sample(batch.commands(), batch.bytes(), Math.max(1, nowNanos - batch.sentAtNanos()));
-            commandsMax = isSaturated || last.nanos() > timeoutNanos / 2
-                    ? 1 + scale(last.commands(), timeoutNanos / 3)
-                    : Math.max(GROWTH_MAX * last.commands(), commandsMax / 2);
-            resizeBytes();
-        }
+    /** A refusal has carried nothing, so it is no sample. */
+    void refused(long end, long nowNanos) {
+        remove(end);
+        noteOverload(nowNanos);
+        commandsMax = 1 + commandsMax / 2;
+        bytesMax = Math.max(BYTES_MIN, bytesMax / 2);
     }
 
-    private void resizeBytes() {
+    void answered(long end, long nowNanos) {
+        Batch batch = remove(end);
+        if (batch == null) {
+            return;
+        } else if (nowNanos - batch.deadlineNanos() > 0) {
+            noteOverload(nowNanos);
+        }
+        activeAtNanos = nowNanos;
+        last = new Sample(batch.commands(), batch.bytes(), Math.max(1, nowNanos - batch.sentAtNanos()));
+        fastestNanos = Math.min(fastestNanos, last.nanos());
         if (last.bytes() <= 2 * BYTES_MIN || last.commands() == 1) {
             baseNanos = last.nanos();
         }
+        if (nowNanos < overloadedUntilNanos) {
+            // The time of an empty window cannot be shortened.
+            long allowedNanos = Math.max(timeoutNanos / 4, Math.min(timeoutNanos, fastestNanos + fastestNanos / 2));
+            commandsMax = 1 + scale(last.commands(), allowedNanos);
+            bytesMax = Math.max(BYTES_MIN, scale(last.bytes(), allowedNanos));
+            return;
+        }
+        commandsMax = isCostHidden && last.nanos() > timeoutNanos / (4 * GROWTH_MAX)
+                ? 1 + scale(last.commands(), timeoutNanos / 4 + 2 * fastestNanos)
+                : Math.max(FIRST_COMMANDS, Math.max(GROWTH_MAX * last.commands(), commandsMax / 2));
         // A few bytes say nothing about the bandwidth.
         bytesMax = last.bytes() < BYTES_MIN / 2
                 ? Math.max(FIRST_BYTES, bytesMax / 2)
-                : Math.max(
-                        BYTES_MIN, scale(last.bytes(), Math.min(timeoutNanos / 2, timeoutNanos / 5 + 2 * baseNanos)));
+                : Math.max(BYTES_MIN, scale(last.bytes(), timeoutNanos / 5 + 2 * baseNanos));
     }
 
     /** Returns how much the group completes in this time, if it has completed this amount during the last sample. */

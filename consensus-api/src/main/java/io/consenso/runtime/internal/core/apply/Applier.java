@@ -45,6 +45,9 @@ import org.slf4j.Logger;
 final class Applier {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.Applier");
 
+    /** The window of a sender must not wait for the end of a long block to learn that its commands are expensive. */
+    private static final long COST_REPORT_NANOS = 200_000_000;
+
     private final ReplicaContext context;
     private final ReplicationStyle replication;
     private final ReplicatedState machine;
@@ -321,6 +324,11 @@ final class Applier {
             changedAt = index;
             endedNanos = nextStep.getAsLong();
             applied++;
+            if (hasOwner && endedNanos - beganNanos > COST_REPORT_NANOS) {
+                recordCost(block, mine, applied, endedNanos - beganNanos);
+                beganNanos = endedNanos;
+                applied = 0;
+            }
             if (replies != null) {
                 replies.add(reply);
             }

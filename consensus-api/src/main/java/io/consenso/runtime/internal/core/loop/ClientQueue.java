@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.RefusalFence;
 import io.consenso.runtime.internal.node.LongQueue;
 import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.runtime.proto.Style;
 import io.consenso.spi.MalformedFrameException;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,7 @@ final class ClientQueue {
         this.apply = apply;
         watch = apply.newWatch(wake);
         queue = new SendQueue<>(timeoutNanos);
+        queue.setCostHidden(apply.replication().style() != Style.ACTIVE);
     }
 
     void add(ClientBlock origin, long nowNanos) throws MalformedFrameException {
@@ -80,7 +82,7 @@ final class ClientQueue {
             queue.add(waiting);
         }
         if (origin.renewsLease()) {
-            queue.promote(other -> other.block().session() == block.session());
+            queue.promoteIfFew(other -> other.block().session() == block.session());
         }
     }
 

@@ -27,6 +27,7 @@ import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
@@ -99,7 +100,7 @@ public final class ReplicaLoop<M> {
         memory = new LogMemory(budget, tail, wake);
         readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
         lag = new DiskLag(log, setup.timeoutNanos());
-        requests = new LocalRequests(context, new RequestCoalescer(context, lane));
+        requests = new LocalRequests(context, setup.style() != Style.ACTIVE, new RequestCoalescer(context, lane));
         reads = requests.reads();
         apply = new ApplyLane(
                 context, replication, tail, requests, holds, this::announceAll, cause -> end().halt(cause));

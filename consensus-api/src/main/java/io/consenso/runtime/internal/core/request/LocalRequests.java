@@ -104,7 +104,8 @@ public final class LocalRequests {
         void run() throws E;
     }
 
-    public LocalRequests(ReplicaContext context, Consumer<Wake> loop) {
+    /** @param executesFirst whether the leader executes commands before it logs them */
+    public LocalRequests(ReplicaContext context, boolean executesFirst, Consumer<Wake> loop) {
         ReplicaOptions options = context.options();
         MemoryBudget budget = context.node().budget();
         context.node().optionMemory().started(context);
@@ -115,12 +116,13 @@ public final class LocalRequests {
                 context.host()::nanoTime,
                 budget,
                 context.callbacks());
+        proposals.setCostHidden(executesFirst);
         proposals.onSample(deadline ->
                 counts.commands().record(context.deadline(context.host().nanoTime()) - deadline));
         long nonce = context.host().random().nextLong();
         session = new OwnSession(nonce, options.sessionTtl().toMillis());
         reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
-        remote = new RemoteSessions(context, counts, commitTime, nonce);
+        remote = new RemoteSessions(context, counts, commitTime, nonce, executesFirst);
         this.context = context;
         this.loop = loop;
     }

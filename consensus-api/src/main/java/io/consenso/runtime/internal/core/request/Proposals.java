@@ -108,6 +108,10 @@ public final class Proposals {
         watch = callbacks.blocked().newWatch();
     }
 
+    synchronized void setCostHidden(boolean isHidden) {
+        waiting.setCostHidden(isHidden);
+    }
+
     /** Passes the deadline of some commands to the listener when they are answered. Call it before the first one. */
     void onSample(LongConsumer listener) {
         sampled = listener;

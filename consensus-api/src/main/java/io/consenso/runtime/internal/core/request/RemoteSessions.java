@@ -40,6 +40,7 @@ public final class RemoteSessions {
     private final ReplicaContext context;
     private final RequestCounts counts;
     private final CommitTime commitTime;
+    private final boolean executesFirst;
     private final ApplyCost cost = new ApplyCost();
 
     /** Begins at a random value, and is odd, so that it is never 0. Apply lane only. */
@@ -83,7 +84,9 @@ public final class RemoteSessions {
 
     private record Sample(long sequence, long arrivedNanos) {}
 
-    RemoteSessions(ReplicaContext context, RequestCounts counts, CommitTime commitTime, long random) {
+    RemoteSessions(
+            ReplicaContext context, RequestCounts counts, CommitTime commitTime, long random, boolean executesFirst) {
+        this.executesFirst = executesFirst;
         this.commitTime = commitTime;
         lastToken = random | 1;
         this.context = context;
@@ -154,6 +157,7 @@ public final class RemoteSessions {
             OpenedSession.Builder opened = OpenedSession.newBuilder()
                     .setSession(session)
                     .setToken(fence.token)
+                    .setExecutesFirst(executesFirst)
                     .setCommitNanos(commitTime.nanos())
                     .setCommandBytesMax(context.options().commandBytesMax())
                     .setBatchBytesMax(context.options().batchBytesMax());

@@ -118,7 +118,7 @@ class HoldsTest extends ReplicaTest {
         options.batchBytesMax(1_024);
         PeerId leader = startWithSessions();
         delayMessages(50, 0);
-        for (int i = 0; i < 40; i++) {
+        for (int i = 0; i < 1_000; i++) {
             var unused = send(leader, "x".repeat(1_000));
         }
         awaitHold(leader, "earlier commands");
