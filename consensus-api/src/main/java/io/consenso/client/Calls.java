@@ -49,6 +49,10 @@ final class Calls {
 
     private final Routes routes;
     private final Map<Long, Call> open = new LinkedHashMap<>();
+    private final Map<PeerId, QueryWindow> windows = new TreeMap<>();
+
+    /** The number of queries that wait for a place in a window. */
+    private int held;
 
     /** Selects the peer for a request. */
     interface Target {
@@ -99,6 +103,9 @@ final class Calls {
         /** Whether the last word of its replica was that the state machine is behind with its queries. */
         private boolean isBacklogged;
 
+        /** The window in which the query has a place, or waits for one. */
+        private @Nullable QueryWindow window;
+
         /** Since when only the substitute of a {@link FallbackTarget} answers. */
         private OptionalLong fallbackSinceNanos = OptionalLong.empty();
 
@@ -116,6 +123,18 @@ final class Calls {
 
         boolean mayHaveChanged() {
             return sentTo.isPresent() && ClientFrame.isChange(request);
+        }
+
+        boolean isHeld() {
+            return window != null && sentTo.isEmpty();
+        }
+
+        boolean isShed(int behind, long nowNanos) {
+            return window != null && isHeld() && isLinkBusy() && window.sheds(behind, deadlineNanos - nowNanos);
+        }
+
+        boolean isLinkBusy() {
+            return window != null && window.wasBusySince(deadlineNanos - timeoutNanos);
         }
 
         /** A renewal is quick, and a delay could cost its lease. */
@@ -180,7 +199,8 @@ final class Calls {
         if (!caller.hasLeft()) {
             Call call = new Call(request, target, caller, timeoutNanos, startNanos);
             register(call);
-            route(call, nowNanos);
+            route(call, held > 0, nowNanos);
+            held += call.isHeld() ? 1 : 0;
         }
     }
 
@@ -194,12 +214,15 @@ final class Calls {
     /** Fails the requests that are past their deadlines. Sends the others, or asks about them, if that is due. */
     void run(long nowNanos) {
         Map<PeerId, List<Call>> doubtful = new TreeMap<>();
+        int behind = held;
+        held = 0;
         for (Call call : List.copyOf(open.values())) {
+            behind -= call.isHeld() ? 1 : 0;
             if (call.caller.hasLeft()) {
                 open.remove(call.request.getId());
-            } else if (call.isLate(nowNanos)) {
+            } else if (call.isLate(nowNanos) || call.isShed(behind, nowNanos)) {
                 giveUp(call, lateness(call));
-            } else if (route(call, nowNanos) && call.backoff.tryNow(nowNanos)) {
+            } else if (route(call, false, nowNanos) && call.backoff.tryNow(nowNanos)) {
                 if (call.isDeclined) {
                     send(call, nowNanos);
                 } else {
@@ -208,22 +231,33 @@ final class Calls {
                 }
                 routes.search(nowNanos);
             }
+            held += call.isHeld() && open.containsKey(call.request.getId()) ? 1 : 0;
         }
         doubtful.forEach((peer, calls) -> ask(peer, calls, nowNanos));
     }
 
     private ConsensusException lateness(Call call) {
+        if (call.isLinkBusy()) {
+            return new ConsensusException.Overloaded("the link cannot carry the answers to all queries in time");
+        }
         return call.isBacklogged && call.sentTo.isPresent()
                 ? new ConsensusException.Overloaded("the state machine did not answer the query before its deadline")
                 : call.notForwarded.map(this::notLeader).orElseGet(routes::unanswered);
     }
 
     /** Sends the request if it has a new target. Returns whether the target has got it before. */
-    private boolean route(Call call, long nowNanos) {
+    private boolean route(Call call, boolean isBehindHeld, long nowNanos) {
         Optional<PeerId> before = call.sentTo;
         Optional<PeerId> wanted = call.mayHaveChanged() ? before : select(call, nowNanos);
         call.sentTo = call.runsOnOneReplica() ? call.steerQuery(wanted, nowNanos) : wanted;
-        if (wanted.isEmpty()) {
+        if (call.runsOnOneReplica() && (before.isEmpty() || !call.sentTo.equals(before))) {
+            call.window = call.sentTo.map(this::windowOf).orElse(null);
+            if (call.window != null && (isBehindHeld || call.window.isFull())) {
+                call.sentTo = Optional.empty();
+            }
+        }
+        // The answers to a search also free the places of lost queries.
+        if (wanted.isEmpty() || call.isHeld()) {
             routes.search(nowNanos);
         } else if (!call.sentTo.equals(before)) {
             call.isBacklogged = false;
@@ -231,6 +265,10 @@ final class Calls {
             send(call, nowNanos);
         }
         return call.sentTo.isPresent() && call.sentTo.equals(before);
+    }
+
+    private QueryWindow windowOf(PeerId peer) {
+        return windows.computeIfAbsent(peer, unused -> new QueryWindow());
     }
 
     /** Returns the peer for the request, and notes in it where that peer must forward it. */
@@ -253,6 +291,9 @@ final class Calls {
 
     private void send(Call call, long nowNanos) {
         call.sentAtId = routes.nextId();
+        if (call.window != null) {
+            call.window.sent(call.sentAtId, call.timeoutNanos, nowNanos);
+        }
         call.question = OptionalLong.empty();
         call.isDeclined = false;
         if (call.hasBegun) {
@@ -315,8 +356,17 @@ final class Calls {
         }
     }
 
+    private void measure(QueryWindow window, @Nullable Call call, ClientReply reply, Bytes value, long nowNanos) {
+        if (call == null ? !value.isEmpty() : call.runsOnOneReplica()) {
+            window.answered(call == null ? reply.getId() : call.sentAtId, value.length(), held > 0, nowNanos);
+        } else if (reply.hasLocation() && reply.getId() != 0) {
+            window.located(reply.getId(), held > 0, nowNanos);
+        }
+    }
+
     void receive(PeerId from, ClientReply reply, Bytes value, long nowNanos) {
         Call call = open.get(reply.getId());
+        measure(windowOf(from), call, reply, value, nowNanos);
         if (call == null) {
             if (reply.hasLocation()) {
                 onLocation(from, reply, nowNanos);
@@ -383,6 +433,7 @@ final class Calls {
     }
 
     void disconnected(PeerId peer) {
+        windows.remove(peer);
         for (Call call : List.copyOf(open.values())) {
             if (!call.sentTo.equals(Optional.of(peer))) {
                 continue;

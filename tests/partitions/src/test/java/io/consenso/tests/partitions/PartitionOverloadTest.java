@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests more requests than one partition can answer. */
+@Tag("slow")
 class PartitionOverloadTest extends PartitionedTest {
     /** Requests per second. */
     private static final int CAPACITY = 10;

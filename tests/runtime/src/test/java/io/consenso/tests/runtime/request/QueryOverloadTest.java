@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
+import io.consenso.EffectSource;
+import io.consenso.Effects;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.StateMachine;
@@ -14,6 +16,10 @@ import io.consenso.StateView;
 import io.consenso.ViewableState;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.InputStream;
@@ -24,38 +30,69 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests more queries than the state machine can answer. A request contains the milliseconds that it takes. */
+/** Tests more queries than the state machine or a link can take. A request contains the milliseconds that it takes. */
+@Tag("slow")
 class QueryOverloadTest extends ClusterTest<StateMachine> {
     /** Queries per second. */
     private static final int CAPACITY = 10;
+
+    /** A narrow link carries {@link #CAPACITY} of them per second. */
+    private static final Bytes LONG_ANSWER = Bytes.wrap(new byte[100_000]);
+
+    private static final Bytes ASK_LONG = Bytes.ofUtf8("long");
+    private static final Bytes SET_TIMER = Bytes.ofUtf8("set");
+    private static final Bytes FIRE = Bytes.ofUtf8("fire");
 
     private PeerId leader;
     private boolean hasViews;
     private int runs;
     private int successes;
     private int clients;
+    private int firings;
 
-    private class Slow implements StateMachine {
+    private record Remote(SimulatedNode process, Client client) {
+        CompletableFuture<Bytes> query(Bytes query) {
+            return process.call(() -> client.query(query));
+        }
+    }
+
+    private class Slow implements StateMachine, EffectSource {
         private final PeerId peer;
+        private Effects effects;
 
         Slow(PeerId peer) {
             this.peer = peer;
         }
 
         @Override
+        public void attach(Effects attached) {
+            effects = attached;
+        }
+
+        @Override
         public Bytes apply(Command command) {
-            node(peer).takes(Duration.ofMillis(command.payload().toLong()));
+            if (command.payload().equals(SET_TIMER)) {
+                effects.schedule("timer", command.timeMillis() + 1_000, FIRE);
+            } else if (command.payload().equals(FIRE)) {
+                firings++;
+            } else {
+                node(peer).takes(Duration.ofMillis(command.payload().toLong()));
+            }
             return Bytes.EMPTY;
         }
 
         @Override
         public Bytes query(Bytes query) {
             runs++;
+            if (query.equals(ASK_LONG)) {
+                return LONG_ANSWER;
+            }
             node(peer).takes(Duration.ofMillis(query.toLong()));
             return Bytes.EMPTY;
         }
@@ -192,7 +229,109 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
         assertSucceed(burst(timeoutSeconds * CAPACITY * 8 / 10, cost(), connect(timeoutSeconds)));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberReportsThatItShedsAndFiresItsTimers(boolean views) {
+        start(views);
+        var replica = cluster.replica(leader).orElseThrow();
+        var figures = ReplicaFigures.of(replica);
+        offer(2 * CAPACITY, 30, this::ask);
+        double refusals = figures.read(Metric.REFUSALS);
+        var set = cluster.propose(leader, SET_TIMER);
+        offer(2 * CAPACITY, 2, this::ask);
+
+        assertThat(set).isCompleted();
+        assertThat(firings).isEqualTo(cluster.peers().size());
+        assertThat(figures.read(Metric.SHEDDING_QUERIES)).isBetween(0.9 * CAPACITY, 1.1 * CAPACITY);
+        assertThat(figures.read(Metric.REFUSALS) - refusals).isBetween(1.5 * CAPACITY, 2.5 * CAPACITY);
+        assertThat(replica.advice().orElseThrow()).contains("sheds load", "queries per second");
+
+        run(10_000);
+        assertThat(figures.read(Metric.SHEDDING_QUERIES)).isZero();
+        assertThat(replica.advice()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 10, 1", "10, 10, 1", "10, 10, 50", "2, 2, 20", "10, 5, 1", "2, 10, 150"})
+    void aNarrowLinkKeepsItsGoodput(int factor, int timeoutSeconds, int delayMillis) {
+        Remote remote = startWithLink(1, delayMillis, timeoutSeconds);
+
+        assertSurvivesPeak(factor, timeoutSeconds, millis -> remote.query(ASK_LONG));
+    }
+
+    @Test
+    void otherRequestsPassTheQueriesOnANarrowLink() {
+        Remote remote = startWithLink(1, 1, 10);
+        Client client = remote.client();
+        for (int seconds : new int[] {1, 7, 1, 1}) {
+            List<CompletableFuture<?>> others = List.of(
+                    remote.process().call(() -> LibraryCalls.renew(Bytes.ofLong(0), client::query)),
+                    remote.process().call(() -> client.admin().members()),
+                    remote.process().call(() -> client.propose(Bytes.ofLong(0))));
+            offer(10 * CAPACITY, seconds, millis -> remote.query(ASK_LONG));
+
+            assertThat(others).allMatch(QueryOverloadTest::hasSucceeded);
+        }
+    }
+
+    @Test
+    void burstsSucceedWholeOnANarrowLink() {
+        Remote remote = startWithLink(1, 1, 10);
+        LongFunction<CompletableFuture<Bytes>> caller = millis -> remote.query(ASK_LONG);
+
+        assertSucceed(burst(96, 0, caller));
+        assertSucceed(offer(5 * CAPACITY, 2, caller));
+        var first = offer(2 * CAPACITY, 2, caller);
+        assertSucceed(burst(76, 0, caller));
+        assertSucceed(first);
+        assertSucceed(burst(900, 10, millis -> remote.query(Bytes.ofLong(millis))));
+    }
+
+    @Test
+    void heldQueriesGoOnAfterANarrowLinkHasLostItsAnswers() {
+        Remote remote = startWithLink(1, 1, 10);
+        var answers = offer(2 * CAPACITY, 3, millis -> remote.query(ASK_LONG));
+        simulation.network().isolate(remote.process().peer());
+        run(2_000);
+        simulation.network().heal();
+
+        assertSucceed(answers);
+    }
+
+    @Test
+    void heldQueriesGoToTheNextLeader() {
+        Remote remote = startWithLink(1, 1, 10);
+        var answers = offer(2 * CAPACITY, 3, millis -> remote.query(ASK_LONG));
+        simulation.network().isolate(leader);
+
+        assertSucceed(answers);
+    }
+
+    @Test
+    void aLongAndWideLinkHoldsNoQueryBack() {
+        Remote remote = startWithLink(100, 150, 10);
+        var answers = offer(10 * CAPACITY, 3, millis -> remote.query(ASK_LONG));
+        run(4 * 150 + 100);
+
+        assertThat(answers).allMatch(QueryOverloadTest::hasSucceeded);
+    }
+
+    private Remote startWithLink(long megabytesPerSecond, int delayMillis, int timeoutSeconds) {
+        start(false);
+        Remote remote = open(timeoutSeconds);
+        LinkOptions link = LinkOptions.reliable()
+                .withDelay(Duration.ofMillis(delayMillis), Duration.ZERO)
+                .withBandwidth(megabytesPerSecond * 1_000_000, 64 << 20);
+        simulation.network().options(link);
+        return remote;
+    }
+
     private LongFunction<CompletableFuture<Bytes>> connect(int timeoutSeconds) {
+        Remote remote = open(timeoutSeconds);
+        return millis -> remote.query(Bytes.ofLong(millis));
+    }
+
+    private Remote open(int timeoutSeconds) {
         SimulatedNode process = node(PeerId.of("client" + clients++));
         process.start();
         run(1);
@@ -201,7 +340,7 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
                 process.call(() -> CompletableFuture.completedFuture(
                         Client.open(process.transport(), GROUP, limits, process.host()))),
                 SOON);
-        return millis -> process.call(() -> client.query(Bytes.ofLong(millis)));
+        return new Remote(process, client);
     }
 
     private void start(boolean views) {
