@@ -104,6 +104,16 @@ class SimulateTest {
                 .endsWith("6 passed, 0 failed");
     }
 
+    /** The seeds draw a peak on slow disks, one on a slow state machine, and a fail-over across regions. */
+    @Tag("slow")
+    @Test
+    void bothEnginesRecoverFromOverload() {
+        for (int seed : List.of(3, 7, 44)) {
+            assertThat(run(0, "--overload", "--engine=both", "--seed=" + seed, "--threads=1"))
+                    .endsWith("2 passed, 0 failed");
+        }
+    }
+
     @Tag("long")
     @Test
     void recipesRunOnBothEngines() {
