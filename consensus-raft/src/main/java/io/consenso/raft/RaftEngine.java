@@ -79,6 +79,11 @@ final class RaftEngine implements Engine<Message> {
             }
         }
         if (message.term() < state.term()) {
+            if (message instanceof Message.PreVoteReply
+                    && role instanceof Candidate candidate
+                    && candidate.isPreVote()) {
+                state.delays().late();
+            }
             if (needsTermNotice(message)) {
                 state.send(from, new Message.TermNotice(state.term()));
             }

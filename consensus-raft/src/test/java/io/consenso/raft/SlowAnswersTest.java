@@ -86,6 +86,15 @@ class SlowAnswersTest {
         assertThat(pause(harness)).isBetween(T, 2 * T);
     }
 
+    @Test
+    void preVotesBackOffWhileAnswersOfEarlierTermsArrive() {
+        EngineHarness harness = new EngineHarness().having(2).start().passTime(2 * T);
+        for (int i = 0; i < 5; i++) {
+            harness.receive(N2, new Message.PreVoteReply(1, true)).passTime(pause(harness));
+        }
+        assertThat(pause(harness)).isBetween(T, 2 * T);
+    }
+
     private static long pause(EngineHarness harness) {
         return harness.poll().wakeAtNanos() - harness.now;
     }
