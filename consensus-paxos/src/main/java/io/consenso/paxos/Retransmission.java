@@ -78,9 +78,10 @@ final class Retransmission {
     }
 
     private void probe(PeerId voter, Peer peer) {
-        // A group whose votes are quick needs no probes.
+        // A group whose votes are quick needs no probes, and a silent voter needs only one.
         long until = state.now() - state.heartbeatNanos() / 8;
-        if (open.all().stream().anyMatch(proposed -> lacksVote(proposed, voter, until))) {
+        boolean isSilent = peer.probe != 0 && peer.heardAt < peer.probedUntil;
+        if (!isSilent && open.all().stream().anyMatch(proposed -> lacksVote(proposed, voter, until))) {
             long probe = state.probes().send(voter);
             if (peer.probe == 0) {
                 peer.probe = probe;

@@ -8,18 +8,20 @@ import io.consenso.internal.flow.SendWindow.Sample;
  * Predicts which waiting commands would miss their deadlines. Not thread-safe.
  *
  * <p>It learns from <em>rounds</em>: the times from sending a batch to its answer, one after the other, for as long as the queue
- * is never empty. It refuses nothing before two rounds have passed, and until a command is late or even the better round
- * shows that the queue cannot be completed. So neither a burst that fits nor a single stall causes a refusal. From then on, it
- * judges by the worse round with a margin, because a command that barely misses its deadline wastes its work.
+ * is never empty. It refuses nothing before a few rounds have passed, and until a command is late or even the better of the
+ * last two shows that the queue cannot be completed. So neither a burst that fits nor a single stall causes a refusal.
+ * From then on, it judges by the worse round with a margin, because a command that barely misses its deadline
+ * wastes its work.
  */
 final class LoadShedder {
+    private static final int ROUNDS_MIN = 3;
     private static final long NONE = Long.MAX_VALUE;
 
     private final long timeoutNanos;
     private int rounds;
     private long roundEnd = NONE;
     private long roundDeadlineNanos;
-    private Sample newer = new Sample(1, 0, 0);
+    private Sample newer = new Sample(1, 0, 0, 0);
     private Sample older = newer;
     private boolean isShedding;
 
@@ -47,13 +49,15 @@ final class LoadShedder {
             roundEnd = NONE;
             older = newer;
             newer = sample;
-            isShedding |= isSaturated() && nowNanos - roundDeadlineNanos > 0;
-            rounds = Math.min(2, rounds + 1);
+            // Slow rounds would take too long to add up, and two of them are no single stall.
+            boolean hasEvidence = isSaturated() || (rounds > 0 && older.nanos() > timeoutNanos / 5);
+            isShedding |= hasEvidence && nowNanos - roundDeadlineNanos > 0;
+            rounds = isShedding ? ROUNDS_MIN : Math.min(ROUNDS_MIN, rounds + 1);
         }
     }
 
     boolean isSaturated() {
-        return rounds == 2;
+        return rounds == ROUNDS_MIN;
     }
 
     boolean isShedding() {

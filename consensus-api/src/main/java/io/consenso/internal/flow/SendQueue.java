@@ -94,16 +94,14 @@ public final class SendQueue<T extends SendQueue.Item> {
         count(item, 1);
     }
 
-    /** Lets these items pass the others and the window, unless they are too much work for that. */
-    public void promoteIfFew(Predicate<T> condition) {
-        long promoted =
-                ordinary.stream().filter(condition).mapToLong(Item::commands).sum();
-        if (promoted == 1 || window.workNanosWith(promoted) < timeoutNanos / 3.0) {
-            promote(condition);
-        }
+    /** Returns whether these items are little enough work to pass the window. */
+    public boolean mayPromote(Predicate<T> condition) {
+        long promoted = ordinary.stream().filter(condition).mapToLong(Item::commands).sum();
+        return promoted == 1 || window.workNanosWith(promoted) < timeoutNanos / 4.0;
     }
 
-    private void promote(Predicate<T> condition) {
+    /** Lets these items pass the others and the window. */
+    public void promote(Predicate<T> condition) {
         ordinary.removeIf(item -> condition.test(item) && urgent.add(item));
     }
 
@@ -120,10 +118,9 @@ public final class SendQueue<T extends SendQueue.Item> {
             return false;
         }
         commandRoom = window.commandRoom(extraNanos(nowNanos), nowNanos);
-        if (shedder.refusesBehind(0, 0, lastDeadlineNanos - nowNanos)) {
-            // Probably none can succeed. One at a time wastes little, and shows if they are cheaper than the earlier
-            // ones.
-            commandRoom = window.isEmpty() ? 1 : 0;
+        // Even if none seems to fit, one at a time wastes little, and shows if they are cheaper than the earlier ones.
+        while (commandRoom > (window.isEmpty() ? 1 : 0) && shedder.refusesBehind(window.commands() + commandRoom, bytes, lastDeadlineNanos - nowNanos)) {
+            commandRoom /= 2;
         }
         byteRoom = Math.max(1, window.byteRoom());
         if (isBacklogged || commandRoom == 0) {

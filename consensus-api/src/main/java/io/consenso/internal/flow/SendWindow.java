@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits.
- *   <li>Links and disks must be able to carry their bytes in a fifth of the timeout, at the rate of the last answer.
+ *   <li>Links and disks must be able to carry their bytes in a seventh of the timeout, at the rate of the last answer.
  *   <li>Their number grows by a factor with each answer, because the next commands may cost more than the last ones.
  * </ul>
  *
  * <p>Slow answers alone are no proof that this sender has too much under way, because slow syncs or other senders may cause them.
- * Only after commands were late or shed does the window shrink until answers take a quarter of the timeout, whatever the cause.
+ * Only after commands were late or shed does the window shrink until answers take at most a quarter of the timeout, whatever the cause.
  *
  * <p>A command that has expired keeps its place until it or a later one is answered, because its work may remain.
  */
@@ -37,26 +37,33 @@ final class SendWindow {
     private long answeredBytes;
 
     private long activeAtNanos;
+    private long busySinceNanos;
     private long overloadedUntilNanos = Long.MIN_VALUE;
     private long applyNanos;
     private long commitNanos;
     private boolean isCostHidden;
+    private boolean isOverloaded;
+    private boolean hasPaused;
 
     /** The time of an answer that has waited for few bytes. A smaller window would not shorten it. */
     private long baseNanos;
 
-    /** The shortest time of an answer since the last pause. Unlike the base, it does not rise with the queues of others. */
-    private long fastestNanos = Long.MAX_VALUE;
+    /** The shortest time of an answer. Unlike the base, it rises only after a pause, not with the queues of others. */
+    private long fastestNanos;
 
     private long commandsMax = FIRST_COMMANDS;
     private long bytesMax = FIRST_BYTES;
-    private Sample last = new Sample(0, 0, 1);
+    private Sample last = new Sample(0, 0, 1, 1);
 
-    /** What the group has completed between the sending of a command and its answer. */
-    record Sample(long commands, long bytes, long nanos) {
+    /**
+     * What the group has completed between the sending of a command and its answer.
+     *
+     * @param spanNanos also includes the time that the group had already spent on the earlier ones of these commands
+     */
+    record Sample(long commands, long bytes, long nanos, long spanNanos) {
         /** Returns how long more would take. Either their number or their length may be the limit, so it is the lower time. */
         long nanosFor(long moreCommands, long moreBytes) {
-            return (long) ((double) nanos
+            return (long) ((double) spanNanos
                     * Math.min((double) moreCommands / (double) commands, (moreBytes + 1.0) / (bytes + 1.0)));
         }
     }
@@ -64,7 +71,7 @@ final class SendWindow {
     /** Commands that were sent together, with the totals and what was under way afterwards. */
     private record Batch(
             long end,
-            long sentAtNanos,
+            long sentAtNanos, long busySinceNanos,
             long deadlineNanos,
             long sentCommands,
             long sentBytes,
@@ -78,6 +85,9 @@ final class SendWindow {
     void setTimes(long newApplyNanos, long newCommitNanos) {
         applyNanos = newApplyNanos;
         commitNanos = newCommitNanos;
+        if (sentCommands == 0) {
+            fastestNanos = 2 * commitNanos;
+        }
     }
 
     void setCostHidden(boolean isHidden) {
@@ -86,7 +96,7 @@ final class SendWindow {
 
     /** Returns how long the state machine needs for the commands under way and these. */
     double workNanosWith(long moreCommands) {
-        return (double) (sentCommands - answeredCommands + moreCommands) * (double) applyNanos;
+        return (double) (commands() + moreCommands) * (double) applyNanos;
     }
 
     /**
@@ -99,7 +109,7 @@ final class SendWindow {
         if (batches.isEmpty() && nowNanos >= overloadedUntilNanos && nowNanos - activeAtNanos > timeoutNanos / 10) {
             // After a pause, the application may do something else.
             commandsMax = FIRST_COMMANDS;
-            fastestNanos = Long.MAX_VALUE;
+            hasPaused = true;
         }
         long free = freeCommands(extraNanos, nowNanos);
         return free == 0 && mustProbe(nowNanos) ? 1 : free;
@@ -108,19 +118,23 @@ final class SendWindow {
     long freeCommands(long extraNanos, long nowNanos) {
         long applicable = 1 + (timeoutNanos / 20 + 3 * commitNanos + extraNanos) / Math.max(1, applyNanos);
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
-        long room = Math.min(limit - (sentCommands - answeredCommands), ((isCostHidden ? limit : applicable) + 1) / 2);
+        long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);
         return byteRoom() > 0 ? Math.max(0, room) : 0;
     }
 
     /** With slow answers, growing step by step would use up the deadline. */
     private boolean isGrowthTooSlow(long nowNanos) {
         return nowNanos >= overloadedUntilNanos
-                && (commitNanos > timeoutNanos / 20 || (!isCostHidden && ageNanos(nowNanos) > timeoutNanos / 4));
+                && (commitNanos > timeoutNanos / 20 || (!isCostHidden && ageNanos(nowNanos) > timeoutNanos / 8));
     }
 
     /** Returns how long the oldest batch has been under way. */
     long ageNanos(long nowNanos) {
         return isEmpty() ? 0 : nowNanos - batches.element().sentAtNanos();
+    }
+
+    long commands() {
+        return sentCommands - answeredCommands;
     }
 
     boolean isEmpty() {
@@ -131,8 +145,9 @@ final class SendWindow {
         overloadedUntilNanos = nowNanos + timeoutNanos;
     }
 
+    /** Where bytes are the limit, short batches keep all links and disks on their way busy at the same time. */
     long byteRoom() {
-        return Math.min(bytesMax - (sentBytes - answeredBytes), bytesMax / 2);
+        return Math.min(bytesMax - (sentBytes - answeredBytes), bytesMax / (!isCostHidden && (isOverloaded || bytesMax < FIRST_BYTES) ? 8 : 2));
     }
 
     /** Nobody repeats expired commands. If they were lost, only the answer to a later one frees their places. */
@@ -141,6 +156,7 @@ final class SendWindow {
     }
 
     void sent(long end, long commands, long bytes, long deadlineNanos, long nowNanos) {
+        busySinceNanos = isEmpty() ? nowNanos : busySinceNanos;
         sentCommands += commands;
         sentBytes += bytes;
         activeAtNanos = nowNanos;
@@ -150,11 +166,11 @@ final class SendWindow {
         }
         batches.add(new Batch(
                 end,
-                nowNanos,
+                nowNanos, busySinceNanos,
                 deadlineNanos,
                 sentCommands,
                 sentBytes,
-                sentCommands - answeredCommands,
+                commands(),
                 sentBytes - answeredBytes));
     }
 
@@ -189,30 +205,50 @@ final class SendWindow {
             noteOverload(nowNanos);
         }
         activeAtNanos = nowNanos;
-        last = new Sample(batch.commands(), batch.bytes(), Math.max(1, nowNanos - batch.sentAtNanos()));
-        fastestNanos = Math.min(fastestNanos, last.nanos());
+        last = new Sample(batch.commands(), batch.bytes(), Math.max(1, nowNanos - batch.sentAtNanos()), Math.max(1, nowNanos - batch.busySinceNanos()));
+        busySinceNanos = nowNanos;
+        fastestNanos = hasPaused && last.bytes() < BYTES_MIN / 2 ? last.nanos() : Math.min(fastestNanos, last.nanos());
+        hasPaused = false;
         if (last.bytes() <= 2 * BYTES_MIN || last.commands() == 1) {
             baseNanos = last.nanos();
         }
-        if (nowNanos < overloadedUntilNanos) {
-            // The time of an empty window cannot be shortened.
-            long allowedNanos = Math.max(timeoutNanos / 4, Math.min(timeoutNanos, fastestNanos + fastestNanos / 2));
-            commandsMax = 1 + scale(last.commands(), allowedNanos);
-            bytesMax = Math.max(BYTES_MIN, scale(last.bytes(), allowedNanos));
-            return;
+        isOverloaded = nowNanos < overloadedUntilNanos;
+        resizeCommands();
+        resizeBytes();
+    }
+
+    private void resizeCommands() {
+        if (isOverloaded || isCostHidden) {
+            long fitting = 1 + scale(last.commands(), Math.max(timeoutNanos / 4, 4 * commitNanos));
+            boolean wasUsed = last.commands() >= commandsMax / 4;
+            // A few quick commands, such as a renewal, say nothing about a full window.
+            if (wasUsed || (fitting < commandsMax && fitting <= GROWTH_MAX * last.commands())) {
+                commandsMax = fitting;
+            }
+        } else {
+            commandsMax = Math.max(FIRST_COMMANDS, Math.max(GROWTH_MAX * last.commands(), commandsMax / 2));
         }
-        commandsMax = isCostHidden && last.nanos() > timeoutNanos / (4 * GROWTH_MAX)
-                ? 1 + scale(last.commands(), timeoutNanos / 4 + 2 * fastestNanos)
-                : Math.max(FIRST_COMMANDS, Math.max(GROWTH_MAX * last.commands(), commandsMax / 2));
+    }
+
+    private void resizeBytes() {
         // A few bytes say nothing about the bandwidth.
-        bytesMax = last.bytes() < BYTES_MIN / 2
+        bytesMax = last.bytes() < BYTES_MIN / 2 && !isOverloaded
                 ? Math.max(FIRST_BYTES, bytesMax / 2)
-                : Math.max(BYTES_MIN, scale(last.bytes(), timeoutNanos / 5 + 2 * baseNanos));
+                : Math.max(BYTES_MIN, scale(last.bytes(), targetNanos()));
+    }
+
+    /** Returns how long answers should take. It must exceed what even an almost empty window needs. */
+    private long targetNanos() {
+        long neededNanos = isOverloaded
+                ? Math.min(timeoutNanos, 3 * fastestNanos / 2)
+                : Math.max(5 * fastestNanos / 2, Math.min(timeoutNanos / 3, 3 * baseNanos));
+        // A primary works in turns, so a command also waits for the entry before its own.
+        return Math.max(timeoutNanos / 7, isCostHidden ? 2 * neededNanos : neededNanos);
     }
 
     /** Returns how much the group completes in this time, if it has completed this amount during the last sample. */
     private long scale(long amount, long nanos) {
-        return (long) ((double) amount * Math.min(GROWTH_MAX, (double) nanos / (double) last.nanos()));
+        return (long) ((double) amount * Math.min(GROWTH_MAX, (double) nanos / (double) last.spanNanos()));
     }
 
     Sample last() {
@@ -221,7 +257,7 @@ final class SendWindow {
 
     Capacity capacity() {
         return new Capacity(
-                1e9 * (double) last.commands() / (double) last.nanos(),
+                1e9 * (double) last.commands() / (double) last.spanNanos(),
                 commitNanos < last.nanos() / 2 && workNanosWith(1) > last.nanos() / 32.0);
     }
 }

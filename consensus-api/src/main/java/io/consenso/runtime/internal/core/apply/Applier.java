@@ -45,9 +45,6 @@ import org.slf4j.Logger;
 final class Applier {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.Applier");
 
-    /** The window of a sender must not wait for the end of a long block to learn that its commands are expensive. */
-    private static final long COST_REPORT_NANOS = 200_000_000;
-
     private final ReplicaContext context;
     private final ReplicationStyle replication;
     private final ReplicatedState machine;
@@ -324,8 +321,8 @@ final class Applier {
             changedAt = index;
             endedNanos = nextStep.getAsLong();
             applied++;
-            if (hasOwner && endedNanos - beganNanos > COST_REPORT_NANOS) {
-                recordCost(block, mine, applied, endedNanos - beganNanos);
+            if (hasOwner && endedNanos - beganNanos > ApplyCost.PERIOD_NANOS) {
+                recordCost(block, mine, applied, endedNanos - beganNanos, endedNanos);
                 beganNanos = endedNanos;
                 applied = 0;
             }
@@ -334,17 +331,17 @@ final class Applier {
             }
         }
         if (replies != null) {
-            recordCost(block, mine, applied, endedNanos - beganNanos);
+            recordCost(block, mine, applied, endedNanos - beganNanos, endedNanos);
             replies.finish(Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1);
         }
         return ordinal;
     }
 
-    private void recordCost(CommandBlock block, boolean mine, int commands, long nanos) {
+    private void recordCost(CommandBlock block, boolean mine, int commands, long nanos, long nowNanos) {
         if (commands > 0 && mine) {
-            ownCost.record(commands, nanos);
+            ownCost.record(commands, nanos, nowNanos);
         } else if (commands > 0) {
-            remote.recordCost(block.session(), commands, nanos);
+            remote.recordCost(block.session(), commands, nanos, nowNanos);
         }
     }
 

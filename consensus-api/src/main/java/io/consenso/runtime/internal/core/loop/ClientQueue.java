@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.loop;
 
+import java.util.function.Predicate;
 import io.consenso.ConsensusException;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.flow.SendQueue;
@@ -73,8 +74,7 @@ final class ClientQueue {
         if (origin.sheds()) {
             queue.noteShedding(nowNanos);
         }
-        // A refusal would also hit the earlier commands of the session that still wait here.
-        if (block.first() == block.floor() && !origin.renewsLease() && queue.refuses(waiting, nowNanos)) {
+        if (!origin.renewsLease() && queue.refuses(waiting, nowNanos)) {
             refuse(waiting, Optional.of(queue.refusal(nowNanos)));
         } else if (block.open().filter(request -> !request.getClose()).isPresent()) {
             queue.addUrgent(waiting);
@@ -82,7 +82,19 @@ final class ClientQueue {
             queue.add(waiting);
         }
         if (origin.renewsLease()) {
-            queue.promoteIfFew(other -> other.block().session() == block.session());
+            promote(waiting, nowNanos);
+        }
+    }
+
+    /** A renewal cannot pass the earlier commands of its session. So they go with it, or under overload give way. */
+    private void promote(Waiting renewal, long nowNanos) {
+        Predicate<Waiting> isOfSession = other -> other.block().session() == renewal.block().session();
+        if (queue.mayPromote(isOfSession)) {
+            queue.promote(isOfSession);
+        } else if (queue.shedding(nowNanos).isPresent()) {
+            queue.removeIf(isOfSession.and(other -> other.commands() > 0 && other.end() <= renewal.block().first()))
+                    .forEach(other -> refuse(other, Optional.of(queue.refusal(nowNanos))));
+            queue.promote(isOfSession);
         }
     }
 

@@ -128,11 +128,11 @@ public final class RemoteSessions {
     }
 
     /** Notes how long the state machine has needed for commands of a session. Apply lane. */
-    public void recordCost(long session, int commands, long nanos) {
+    public void recordCost(long session, int commands, long nanos, long nowNanos) {
         Owner owner = owners.get(session);
         if (owner != null) {
-            owner.cost.record(commands, nanos);
-            cost.record(commands, nanos);
+            owner.cost.record(commands, nanos, nowNanos);
+            cost.record(commands, nanos, nowNanos);
         }
     }
 

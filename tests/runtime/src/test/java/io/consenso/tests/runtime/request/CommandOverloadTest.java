@@ -297,6 +297,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         run(1_000);
         PeerId other = others(leader).get(0);
         cluster.await(cluster.transferLeadership(leader, other), SOON);
+        run(1_000);
         cluster.await(cluster.transferLeadership(other, leader), SOON);
         run(1_000);
         // Each client opens its session again, but gets no new command into the log.
