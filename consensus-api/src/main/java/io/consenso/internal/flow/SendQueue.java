@@ -96,7 +96,8 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Returns whether these items are little enough work to pass the window. */
     public boolean mayPromote(Predicate<T> condition) {
-        long promoted = ordinary.stream().filter(condition).mapToLong(Item::commands).sum();
+        long promoted =
+                ordinary.stream().filter(condition).mapToLong(Item::commands).sum();
         return promoted == 1 || window.workNanosWith(promoted) < timeoutNanos / 4.0;
     }
 
@@ -119,7 +120,8 @@ public final class SendQueue<T extends SendQueue.Item> {
         }
         commandRoom = window.commandRoom(extraNanos(nowNanos), nowNanos);
         // Even if none seems to fit, one at a time wastes little, and shows if they are cheaper than the earlier ones.
-        while (commandRoom > (window.isEmpty() ? 1 : 0) && shedder.refusesBehind(window.commands() + commandRoom, bytes, lastDeadlineNanos - nowNanos)) {
+        while (commandRoom > (window.isEmpty() ? 1 : 0)
+                && shedder.refusesBehind(window.commands() + commandRoom, bytes, lastDeadlineNanos - nowNanos)) {
             commandRoom /= 2;
         }
         byteRoom = Math.max(1, window.byteRoom());
@@ -172,7 +174,7 @@ public final class SendQueue<T extends SendQueue.Item> {
         ordinary.push(front);
     }
 
-    /** @param end a position for {@link #answered} that is higher than those of earlier batches */
+    /** Ends the batch at a position for {@link #answered}, which must be higher than those of earlier batches. */
     public void endBatch(long end, long nowNanos) {
         isBacklogged = commands > 0;
         if (batchCommands > 0) {

@@ -71,7 +71,8 @@ final class SendWindow {
     /** Commands that were sent together, with the totals and what was under way afterwards. */
     private record Batch(
             long end,
-            long sentAtNanos, long busySinceNanos,
+            long sentAtNanos,
+            long busySinceNanos,
             long deadlineNanos,
             long sentCommands,
             long sentBytes,
@@ -147,7 +148,9 @@ final class SendWindow {
 
     /** Where bytes are the limit, short batches keep all links and disks on their way busy at the same time. */
     long byteRoom() {
-        return Math.min(bytesMax - (sentBytes - answeredBytes), bytesMax / (!isCostHidden && (isOverloaded || bytesMax < FIRST_BYTES) ? 8 : 2));
+        return Math.min(
+                bytesMax - (sentBytes - answeredBytes),
+                bytesMax / (!isCostHidden && (isOverloaded || bytesMax < FIRST_BYTES) ? 8 : 2));
     }
 
     /** Nobody repeats expired commands. If they were lost, only the answer to a later one frees their places. */
@@ -166,7 +169,8 @@ final class SendWindow {
         }
         batches.add(new Batch(
                 end,
-                nowNanos, busySinceNanos,
+                nowNanos,
+                busySinceNanos,
                 deadlineNanos,
                 sentCommands,
                 sentBytes,
@@ -205,11 +209,15 @@ final class SendWindow {
             noteOverload(nowNanos);
         }
         activeAtNanos = nowNanos;
-        last = new Sample(batch.commands(), batch.bytes(), Math.max(1, nowNanos - batch.sentAtNanos()), Math.max(1, nowNanos - batch.busySinceNanos()));
+        last = new Sample(
+                batch.commands(),
+                batch.bytes(),
+                Math.max(1, nowNanos - batch.sentAtNanos()),
+                Math.max(1, nowNanos - batch.busySinceNanos()));
         busySinceNanos = nowNanos;
         fastestNanos = hasPaused && last.bytes() < BYTES_MIN / 2 ? last.nanos() : Math.min(fastestNanos, last.nanos());
         hasPaused = false;
-        if (last.bytes() <= 2 * BYTES_MIN || last.commands() == 1) {
+        if (last.bytes() <= 3 * BYTES_MIN || last.commands() == 1) {
             baseNanos = last.nanos();
         }
         isOverloaded = nowNanos < overloadedUntilNanos;
@@ -231,10 +239,10 @@ final class SendWindow {
     }
 
     private void resizeBytes() {
-        // A few bytes say nothing about the bandwidth.
+        // A few bytes say nothing about the bandwidth. The constant term evens out the shares of several senders.
         bytesMax = last.bytes() < BYTES_MIN / 2 && !isOverloaded
                 ? Math.max(FIRST_BYTES, bytesMax / 2)
-                : Math.max(BYTES_MIN, scale(last.bytes(), targetNanos()));
+                : BYTES_MIN + scale(last.bytes(), targetNanos());
     }
 
     /** Returns how long answers should take. It must exceed what even an almost empty window needs. */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.loop;
 
-import java.util.function.Predicate;
 import io.consenso.ConsensusException;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.flow.SendQueue;
@@ -16,6 +15,7 @@ import io.consenso.runtime.proto.Style;
 import io.consenso.spi.MalformedFrameException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,11 +88,13 @@ final class ClientQueue {
 
     /** A renewal cannot pass the earlier commands of its session. So they go with it, or under overload give way. */
     private void promote(Waiting renewal, long nowNanos) {
-        Predicate<Waiting> isOfSession = other -> other.block().session() == renewal.block().session();
+        Predicate<Waiting> isOfSession =
+                other -> other.block().session() == renewal.block().session();
         if (queue.mayPromote(isOfSession)) {
             queue.promote(isOfSession);
         } else if (queue.shedding(nowNanos).isPresent()) {
-            queue.removeIf(isOfSession.and(other -> other.commands() > 0 && other.end() <= renewal.block().first()))
+            queue.removeIf(isOfSession.and(other -> other.commands() > 0
+                            && other.end() <= renewal.block().first()))
                     .forEach(other -> refuse(other, Optional.of(queue.refusal(nowNanos))));
             queue.promote(isOfSession);
         }
