@@ -137,7 +137,8 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         assertThat(shedding.advice().orElse(""))
                 .contains("sheds load", limit == Limit.APPLY ? "the state machine" : "the network");
         assertThat(ReplicaFigures.of(shedding).read(Metric.SHEDDING_COMMANDS)).isBetween(1.0, 30.0);
-        offer(10, 10);
+        // A follower gets a small share of a link until the leader has worked off its own queue.
+        offer(10, from == From.EVERYWHERE && limit == Limit.LINK ? 20 : 10);
         var after = offer(10, 15);
         run(10_000);
 
