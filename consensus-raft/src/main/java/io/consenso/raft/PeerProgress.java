@@ -178,7 +178,8 @@ final class PeerProgress {
     /** Restarts the wait for an answer. The caller follows an unanswered probe with an empty append. */
     void retry(long nowNanos) {
         isProbeChecked = isProbeSent;
-        staleBelow = 0;
+        // The rejection of the empty append must count. Older ones may still wait in a long queue.
+        staleBelow = Math.min(staleBelow, next - 1);
         lastProgressAt = nowNanos;
     }
 

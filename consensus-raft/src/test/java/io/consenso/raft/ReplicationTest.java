@@ -254,6 +254,14 @@ class ReplicationTest {
     }
 
     @Test
+    void aLateRejectionRepeatsNothingAfterAHeartbeat() {
+        EngineHarness harness = afterALostAppend();
+        harness.passTime(T / 10).poll();
+        harness.receive(N2, new Message.HeartbeatReply(1, 0)).poll();
+        assertThat(rejectAfterEntryOne(harness, 3)).isEmpty();
+    }
+
+    @Test
     void aPeerThatAlsoMissesTheRepeatedEntriesGetsOnlyAProbe() {
         EngineHarness harness = afterALostAppend();
         harness.propose("d").pollAndPersist();
