@@ -51,7 +51,6 @@ final class Commands {
     private boolean isClosing;
     private long openId;
     private long usedAtNanos;
-    private long applyNanos;
     private int attempt;
     private volatile long index;
 
@@ -358,7 +357,7 @@ final class Commands {
                 sent.get(sequence).refusal = null;
             }
         }
-        unsent.setTimes(applyNanos, opened.getCommitNanos());
+        unsent.setTimes(opened.getApplyNanos(), opened.getCommitNanos());
         unsent.setCostHidden(opened.getExecutesFirst());
         session = opened;
         isOpen = true;
@@ -390,8 +389,7 @@ final class Commands {
         }
         finishBelow(results.getStoredFrom(), "it was probably applied, but its reply is no longer stored");
         if (results.getResultsCount() > 0) {
-            applyNanos = results.getApplyNanos();
-            unsent.setTimes(applyNanos, results.getCommitNanos());
+            unsent.setTimes(results.getApplyNanos(), results.getCommitNanos());
         }
         unsent.answered(
                 sent.first() > before ? sent.first() : results.getFirstSequence() + results.getResultsCount(),

@@ -2,15 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.flow;
 
+import org.jspecify.annotations.Nullable;
+
 /** Estimates how long the state machine needs for one command of a sender. The apply lane writes, any thread reads. */
 public final class ApplyCost {
     /** A block that takes longer is recorded in parts, so that its sender learns early that its commands are expensive. */
     public static final long PERIOD_NANOS = 200_000_000;
 
+    private static final long UNKNOWN = -1;
+
+    private final @Nullable ApplyCost fallback;
     private long periodEndNanos = Long.MIN_VALUE;
     private double commands;
     private double totalNanos;
-    private volatile long nanos;
+    private volatile long nanos = UNKNOWN;
+
+    /** Creates an estimate that is that of the fallback, or else 0, until the first command is applied */
+    public ApplyCost(@Nullable ApplyCost fallback) {
+        this.fallback = fallback;
+    }
 
     /** Adds commands that were applied together. Halves the weight of the earlier ones once per period. */
     public void record(int count, long tookNanos, long nowNanos) {
@@ -24,8 +34,11 @@ public final class ApplyCost {
         nanos = (long) (totalNanos / commands);
     }
 
-    /** Returns 0 before the first command. */
     public long nanos() {
-        return nanos;
+        long own = nanos;
+        if (own != UNKNOWN) {
+            return own;
+        }
+        return fallback == null ? 0 : fallback.nanos();
     }
 }

@@ -135,6 +135,10 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long extraNanos(long nowNanos) {
         long leftNanos = lastDeadlineNanos - nowNanos;
         long ageNanos = Math.max(0, timeoutNanos - leftNanos);
+        if (ageNanos < timeoutNanos / 8 || shedding(nowNanos).isPresent()) {
+            // A gap in a steady load is not the end of a burst.
+            return 0;
+        }
         // The oldest batch is probably applied in part.
         long doneNanos = Math.min(ageNanos, window.ageNanos(nowNanos));
         boolean canSucceed = !shedder.isShedding() && window.workNanosWith(commands) < (double) (leftNanos + doneNanos);

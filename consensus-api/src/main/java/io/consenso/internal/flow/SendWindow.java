@@ -120,7 +120,9 @@ final class SendWindow {
         long applicable = 1 + (timeoutNanos / 20 + 3 * commitNanos + extraNanos) / Math.max(1, applyNanos);
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
         long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);
-        return byteRoom() > 0 ? Math.max(0, room) : 0;
+        // An overdue answer shows a narrow link before there is a sample.
+        boolean isClogged = sentBytes - answeredBytes > FIRST_BYTES / 8 && ageNanos(nowNanos) > targetNanos();
+        return byteRoom() > 0 && !isClogged ? Math.max(0, room) : 0;
     }
 
     /** With slow answers, growing step by step would use up the deadline. */
@@ -155,7 +157,7 @@ final class SendWindow {
 
     /** Nobody repeats expired commands. If they were lost, only the answer to a later one frees their places. */
     private boolean mustProbe(long nowNanos) {
-        return nowNanos - batches.getLast().deadlineNanos() >= 0 && nowNanos - activeAtNanos >= timeoutNanos / 10;
+        return nowNanos - batches.getLast().deadlineNanos() >= 0 && nowNanos - activeAtNanos >= timeoutNanos / 4;
     }
 
     void sent(long end, long commands, long bytes, long deadlineNanos, long nowNanos) {

@@ -56,7 +56,7 @@ final class Applier {
     private final Runnable wake;
     private final Runnable onNews;
     private final LongSupplier nextStep;
-    private final ApplyCost ownCost;
+    private final LocalRequests requests;
     private final StateParts parts;
     private final MachineCalls calls;
     private final @Nullable DiskState disk;
@@ -84,7 +84,7 @@ final class Applier {
             LongSupplier nextStep,
             Runnable onNews) {
         this.nextStep = nextStep;
-        ownCost = requests.proposals().applyCost();
+        this.requests = requests;
         this.context = context;
         this.replication = replication;
         this.sessions = sessions;
@@ -302,7 +302,7 @@ final class Applier {
         long sequence = block.first();
         int ordinal = firstOrdinal;
         boolean isPaired = replication.isPaired();
-        long beganNanos = hasOwner ? context.host().nanoTime() : 0;
+        long beganNanos = context.host().nanoTime();
         long endedNanos = beganNanos;
         int applied = 0;
         for (LengthPrefixed reader = block.reader(); reader.hasNext(); sequence++, ordinal++) {
@@ -321,8 +321,8 @@ final class Applier {
             changedAt = index;
             endedNanos = nextStep.getAsLong();
             applied++;
-            if (hasOwner && endedNanos - beganNanos > ApplyCost.PERIOD_NANOS) {
-                recordCost(block, mine, applied, endedNanos - beganNanos, endedNanos);
+            if (endedNanos - beganNanos > ApplyCost.PERIOD_NANOS) {
+                requests.recordCost(session.id(), applied, endedNanos - beganNanos, endedNanos);
                 beganNanos = endedNanos;
                 applied = 0;
             }
@@ -330,19 +330,13 @@ final class Applier {
                 replies.add(reply);
             }
         }
+        if (applied > 0) {
+            requests.recordCost(session.id(), applied, endedNanos - beganNanos, endedNanos);
+        }
         if (replies != null) {
-            recordCost(block, mine, applied, endedNanos - beganNanos, endedNanos);
             replies.finish(Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1);
         }
         return ordinal;
-    }
-
-    private void recordCost(CommandBlock block, boolean mine, int commands, long nanos, long nowNanos) {
-        if (commands > 0 && mine) {
-            ownCost.record(commands, nanos, nowNanos);
-        } else if (commands > 0) {
-            remote.recordCost(block.session(), commands, nanos, nowNanos);
-        }
     }
 
     private void expire(long session, Entry entry) {

@@ -214,8 +214,7 @@ public final class ProposalBatcher {
 
     /** Returns about how many bytes wait at the senders whose windows have room. */
     private long readyBytes(boolean withOwn, long nowNanos) {
-        boolean hasOwn = withOwn
-                && proposals.maySend(Long.MAX_VALUE, requests.commitTime().nanos(), nowNanos, wake);
+        boolean hasOwn = withOwn && requests.maySendCommands(Long.MAX_VALUE, nowNanos, wake);
         return memberBytes + (clients.maySend(nowNanos) ? clients.bytes() : 0) + (hasOwn ? proposals.unsentBytes() : 0);
     }
 

@@ -53,7 +53,7 @@ public final class Forwarder {
                 || leader.get().equals(context.self())) {
             return;
         }
-        while (proposals.maySend(windowBytes, requests.commitTime().nanos(), nowNanos, wake)) {
+        while (requests.maySendCommands(windowBytes, nowNanos, wake)) {
             Optional<CommandBlock> block = requests.takeCommands(
                     context.host().nanoTime(), context.options().batchBytesMax());
             if (block.isEmpty()) {

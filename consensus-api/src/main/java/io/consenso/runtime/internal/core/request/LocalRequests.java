@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.RequestFuture;
 import io.consenso.internal.calls.Leases;
 import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.flow.ApplyCost;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
@@ -46,6 +47,8 @@ public final class LocalRequests {
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
     private final CommitTime commitTime = new CommitTime();
+    private final ApplyCost groupCost = new ApplyCost(null);
+    private final ApplyCost ownCost = new ApplyCost(groupCost);
     private final Consumer<Wake> loop;
     private final AtomicBoolean isBatchWatched = new AtomicBoolean();
     private Runnable whenLeasesDeclared = () -> {};
@@ -122,7 +125,7 @@ public final class LocalRequests {
         long nonce = context.host().random().nextLong();
         session = new OwnSession(nonce, options.sessionTtl().toMillis());
         reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
-        remote = new RemoteSessions(context, counts, commitTime, nonce, executesFirst);
+        remote = new RemoteSessions(context, counts, commitTime, groupCost, nonce, executesFirst);
         this.context = context;
         this.loop = loop;
     }
@@ -243,6 +246,21 @@ public final class LocalRequests {
 
     public CommitTime commitTime() {
         return commitTime;
+    }
+
+    /** Notes how long the state machine has needed for commands of any session. Apply lane. */
+    public void recordCost(long sessionId, int commands, long nanos, long nowNanos) {
+        groupCost.record(commands, nanos, nowNanos);
+        if (sessionId == session.id()) {
+            ownCost.record(commands, nanos, nowNanos);
+        } else {
+            remote.recordCost(sessionId, commands, nanos, nowNanos);
+        }
+    }
+
+    /** See {@link Proposals#maySend}. Loop lane. */
+    public boolean maySendCommands(long bytesLimit, long nowNanos, Runnable whenAnswered) {
+        return proposals.maySend(bytesLimit, ownCost.nanos(), commitTime.nanos(), nowNanos, whenAnswered);
     }
 
     /** Fails the commands that cannot be sent in time. Loop lane. */

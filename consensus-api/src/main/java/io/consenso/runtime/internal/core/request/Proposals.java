@@ -9,7 +9,6 @@ import io.consenso.RequestFuture;
 import io.consenso.internal.calls.BlockedCallbacks;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.internal.calls.RenewalReserve;
-import io.consenso.internal.flow.ApplyCost;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.flow.SendQueue;
 import io.consenso.internal.metrics.SampledLatency;
@@ -49,7 +48,6 @@ public final class Proposals {
     private final long bytesMax;
     private final MemoryReservation memory;
     private final SendQueue<Pending> waiting;
-    private final ApplyCost cost = new ApplyCost();
     private final LongSupplier clock;
     private final long timeoutNanos;
     private final RenewalReserve renewals = new RenewalReserve();
@@ -343,12 +341,12 @@ public final class Proposals {
      * Returns whether {@link #take} has commands, and fewer than these bytes are under way. If commands must wait for an
      * answer, runs the task then.
      */
-    public boolean maySend(long bytesLimit, long commitNanos, long nowNanos, Runnable task) {
+    boolean maySend(long bytesLimit, long applyNanos, long commitNanos, long nowNanos, Runnable task) {
         if (!isUsed) {
             return false;
         }
         synchronized (this) {
-            waiting.setTimes(cost.nanos(), commitNanos);
+            waiting.setTimes(applyNanos, commitNanos);
             boolean may = sentBytes < bytesLimit && (unsent < tail || waiting.beginBatch(nowNanos));
             whenAnswered = may || !isAnyUnsent() ? null : task;
             return may;
@@ -395,11 +393,6 @@ public final class Proposals {
             writer.add(conversion == null ? pending.command : conversion.apply(pending.command));
         }
         return CommandBlock.of(session, head, first, attempt, writer.finish());
-    }
-
-    /** Returns what the apply lane tells about the time of these commands. */
-    public ApplyCost applyCost() {
-        return cost;
     }
 
     /** Returns the capacity if this replica sheds its commands. Takes no lock. */

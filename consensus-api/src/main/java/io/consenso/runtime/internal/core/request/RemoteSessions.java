@@ -41,7 +41,7 @@ public final class RemoteSessions {
     private final RequestCounts counts;
     private final CommitTime commitTime;
     private final boolean executesFirst;
-    private final ApplyCost cost = new ApplyCost();
+    private final ApplyCost cost;
 
     /** Begins at a random value, and is odd, so that it is never 0. Apply lane only. */
     private long lastToken;
@@ -58,7 +58,7 @@ public final class RemoteSessions {
         private final PeerId client;
         private final long nonceHigh;
         private final RefusalFence fence;
-        private final ApplyCost cost = new ApplyCost();
+        private final ApplyCost cost;
 
         /** Whether the client raises its attempt if results are missing. Older builds expect repetitions unasked. */
         private volatile boolean reportsLosses;
@@ -75,7 +75,8 @@ public final class RemoteSessions {
         /** The command whose latency is being measured. */
         private volatile @Nullable Sample sample;
 
-        Owner(PeerId client, long nonceHigh, RefusalFence fence) {
+        Owner(PeerId client, long nonceHigh, RefusalFence fence, ApplyCost cost) {
+            this.cost = cost;
             this.fence = fence;
             this.client = client;
             this.nonceHigh = nonceHigh;
@@ -85,9 +86,15 @@ public final class RemoteSessions {
     private record Sample(long sequence, long arrivedNanos) {}
 
     RemoteSessions(
-            ReplicaContext context, RequestCounts counts, CommitTime commitTime, long random, boolean executesFirst) {
+            ReplicaContext context,
+            RequestCounts counts,
+            CommitTime commitTime,
+            ApplyCost groupCost,
+            long random,
+            boolean executesFirst) {
         this.executesFirst = executesFirst;
         this.commitTime = commitTime;
+        cost = new ApplyCost(groupCost);
         lastToken = random | 1;
         this.context = context;
         this.counts = counts;
@@ -128,8 +135,8 @@ public final class RemoteSessions {
     }
 
     /** Notes how long the state machine has needed for commands of a session. Apply lane. */
-    public void recordCost(long session, int commands, long nanos, long nowNanos) {
-        Owner owner = owners.get(session);
+    void recordCost(long session, int commands, long nanos, long nowNanos) {
+        Owner owner = owners.isEmpty() ? null : owners.get(session);
         if (owner != null) {
             owner.cost.record(commands, nanos, nowNanos);
             cost.record(commands, nanos, nowNanos);
@@ -153,10 +160,11 @@ public final class RemoteSessions {
             RefusalFence fence = before != null && before.client.equals(waiting.client())
                     ? before.fence
                     : new RefusalFence(lastToken, waiting.client(), this);
-            owners.put(session, new Owner(waiting.client(), request.getNonceHigh(), fence));
+            owners.put(session, new Owner(waiting.client(), request.getNonceHigh(), fence, new ApplyCost(cost)));
             OpenedSession.Builder opened = OpenedSession.newBuilder()
                     .setSession(session)
                     .setToken(fence.token)
+                    .setApplyNanos(cost.nanos())
                     .setExecutesFirst(executesFirst)
                     .setCommitNanos(commitTime.nanos())
                     .setCommandBytesMax(context.options().commandBytesMax())
