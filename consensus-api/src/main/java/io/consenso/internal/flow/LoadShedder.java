@@ -65,13 +65,13 @@ final class LoadShedder {
     }
 
     /** Returns whether to refuse the first of these waiting commands, given the time that it and the last one have left. */
-    boolean refusesFirst(long firstLeftNanos, long lastLeftNanos, long commands, long bytes) {
+    boolean refusesFirst(long firstLeftNanos, long lastLeftNanos, long commands, long bytes, boolean hasLoadEnded) {
         isShedding |= isSaturated()
                 && firstLeftNanos < withMargin(Math.min(older.nanos(), newer.nanos()))
                 && lastLeftNanos < nanosFor(commands, bytes);
         // If no younger command gains from the refusal, it comes only just in time to reach a remote client.
         return refusesBehind(0, 0, firstLeftNanos)
-                && (!refusesBehind(0, 0, lastLeftNanos) || firstLeftNanos < withMargin(0));
+                && (!hasLoadEnded || !refusesBehind(0, 0, lastLeftNanos) || firstLeftNanos < withMargin(0));
     }
 
     /** Returns whether to refuse a command that would wait behind these. */

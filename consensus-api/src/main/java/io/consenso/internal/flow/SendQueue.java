@@ -26,6 +26,7 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long commands;
     private long bytes;
     private long lastDeadlineNanos;
+    private long arrivedAtNanos;
     private boolean hasRenewal;
 
     /** Whether the last batch has left commands behind. */
@@ -75,8 +76,9 @@ public final class SendQueue<T extends SendQueue.Item> {
         window.setCostHidden(isHidden);
     }
 
-    /** Returns whether a new item would miss its deadline behind the waiting ones. */
+    /** Notes the arrival of an item, and returns whether it would miss its deadline behind the waiting ones. */
     public boolean refuses(T item, long nowNanos) {
+        arrivedAtNanos = item.commands() > 0 && !item.isRenewal() ? nowNanos : arrivedAtNanos;
         return !item.isRenewal() && shedder.refusesBehind(commands, bytes, item.deadlineNanos() - nowNanos);
     }
 
@@ -120,7 +122,8 @@ public final class SendQueue<T extends SendQueue.Item> {
         }
         commandRoom = window.commandRoom(extraNanos(nowNanos), nowNanos);
         // Even if none seems to fit, one at a time wastes little, and shows if they are cheaper than the earlier ones.
-        while (commandRoom > (window.isEmpty() ? 1 : 0)
+        while (hasLoadEnded(nowNanos)
+                && commandRoom > (window.isEmpty() ? 1 : 0)
                 && shedder.refusesBehind(window.commands() + commandRoom, bytes, lastDeadlineNanos - nowNanos)) {
             commandRoom /= 2;
         }
@@ -129,6 +132,10 @@ public final class SendQueue<T extends SendQueue.Item> {
             promoteRenewals();
         }
         return next() != null;
+    }
+
+    private boolean hasLoadEnded(long nowNanos) {
+        return nowNanos - arrivedAtNanos > timeoutNanos / 4;
     }
 
     /** A burst that can still succeed gets a larger window as it ages, so that later bursts of others do not displace it. */
@@ -241,7 +248,11 @@ public final class SendQueue<T extends SendQueue.Item> {
         boolean isRefused = isSaturated
                 && first != null
                 && shedder.refusesFirst(
-                        first.deadlineNanos() - nowNanos, lastDeadlineNanos - nowNanos, commands, bytes);
+                        first.deadlineNanos() - nowNanos,
+                        lastDeadlineNanos - nowNanos,
+                        commands,
+                        bytes,
+                        hasLoadEnded(nowNanos));
         return isRefused || isFirstExpired(ordinary, nowNanos) ? removeFrom(ordinary) : null;
     }
 

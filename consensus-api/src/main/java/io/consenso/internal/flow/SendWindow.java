@@ -44,6 +44,9 @@ final class SendWindow {
     private boolean isCostHidden;
     private boolean isOverloaded;
     private boolean hasPaused;
+    private boolean isPathSlow;
+    private long smallSinceNanos;
+    private long slowAtNanos;
 
     /** The time of an answer that has waited for few bytes. A smaller window would not shorten it. */
     private long baseNanos;
@@ -155,7 +158,7 @@ final class SendWindow {
                 bytesMax / (!isCostHidden && (isOverloaded || bytesMax < FIRST_BYTES) ? 8 : 2));
     }
 
-    /** Nobody repeats expired commands. If they were lost, only the answer to a later one frees their places. */
+    /** Expired commands are not repeated. If they were lost, only the answer to a later one frees their places. */
     private boolean mustProbe(long nowNanos) {
         return nowNanos - batches.getLast().deadlineNanos() >= 0 && nowNanos - activeAtNanos >= timeoutNanos / 4;
     }
@@ -223,8 +226,25 @@ final class SendWindow {
             baseNanos = last.nanos();
         }
         isOverloaded = nowNanos < overloadedUntilNanos;
+        watchPath(nowNanos);
         resizeCommands();
         resizeBytes();
+    }
+
+    /**
+     * If even the smallest window stays slow, the time does not depend on the bytes, and the window itself prolongs the
+     * overload. It then allows slower answers: for a few timeouts, and beyond that for as long as this avoids the overload.
+     */
+    private void watchPath(long nowNanos) {
+        if (!isOverloaded || bytesMax > 2 * BYTES_MIN) {
+            smallSinceNanos = nowNanos;
+        }
+        boolean isStuck = bytesMax == BYTES_MIN && nowNanos - smallSinceNanos > timeoutNanos;
+        if ((isStuck || (isPathSlow && !isOverloaded)) && last.spanNanos() > timeoutNanos / 7) {
+            isPathSlow = true;
+            slowAtNanos = nowNanos;
+        }
+        isPathSlow &= (nowNanos - slowAtNanos) / 6 < timeoutNanos;
     }
 
     private void resizeCommands() {
@@ -241,19 +261,19 @@ final class SendWindow {
     }
 
     private void resizeBytes() {
-        // A few bytes say nothing about the bandwidth. The constant term evens out the shares of several senders.
+        // A few bytes say nothing about the bandwidth.
         bytesMax = last.bytes() < BYTES_MIN / 2 && !isOverloaded
                 ? Math.max(FIRST_BYTES, bytesMax / 2)
-                : BYTES_MIN + scale(last.bytes(), targetNanos());
+                : Math.max(BYTES_MIN, scale(last.bytes(), targetNanos()));
     }
 
     /** Returns how long answers should take. It must exceed what even an almost empty window needs. */
     private long targetNanos() {
         long neededNanos = isOverloaded
-                ? Math.min(timeoutNanos, 3 * fastestNanos / 2)
-                : Math.max(5 * fastestNanos / 2, Math.min(timeoutNanos / 3, 3 * baseNanos));
+                ? Math.min(timeoutNanos, 2 * fastestNanos)
+                : Math.max(3 * fastestNanos, Math.min(timeoutNanos / 3, 3 * baseNanos));
         // A primary works in turns, so a command also waits for the entry before its own.
-        return Math.max(timeoutNanos / 7, isCostHidden ? 2 * neededNanos : neededNanos);
+        return Math.max(timeoutNanos / (isPathSlow ? 2 : 7), isCostHidden ? 2 * neededNanos : neededNanos);
     }
 
     /** Returns how much the group completes in this time, if it has completed this amount during the last sample. */

@@ -39,6 +39,10 @@ class CommandsFrameProperties {
                 .setFirstSequence(number + 2)
                 .setAttempt((int) number + 3)
                 .setNonceHigh(number + 4)
+                .setToken(number + 5)
+                .setTimeoutMillis((int) number + 6)
+                .setRenewsLease(number % 3 != 0)
+                .setSheds(number % 5 != 0)
                 .setReportsLosses(number % 2 == 0);
         commands.forEach(command -> sent.addCommands(ByteString.copyFrom(command)));
         return ClientRequest.newBuilder()

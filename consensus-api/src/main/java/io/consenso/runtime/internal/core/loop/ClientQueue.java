@@ -40,7 +40,7 @@ final class ClientQueue {
     private long encodedBatches;
     private long loggedBatches;
 
-    /** @param block the part of the client's block that this item stands for */
+    /** @param block the part of the client's block that waits here */
     private record Waiting(ClientBlock origin, CommandBlock block, int commands, long deadlineNanos, Runnable release)
             implements SendQueue.Item {
         @Override

@@ -122,7 +122,6 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         "LEADER,LINK,2",
         "FOLLOWER,LINK,10",
         "CLIENT,LINK,2",
-        "EVERYWHERE,LINK,10",
         "LEADER,DISK,10",
         "MANY_CLIENTS,DISK,2"
     })
@@ -137,8 +136,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         assertThat(shedding.advice().orElse(""))
                 .contains("sheds load", limit == Limit.APPLY ? "the state machine" : "the network");
         assertThat(ReplicaFigures.of(shedding).read(Metric.SHEDDING_COMMANDS)).isBetween(1.0, 30.0);
-        // A follower gets a small share of a link until the leader has worked off its own queue.
-        offer(10, from == From.EVERYWHERE && limit == Limit.LINK ? 20 : 10);
+        offer(10, 10);
         var after = offer(10, 15);
         run(10_000);
 
@@ -146,6 +144,23 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         assertThat(succeeded(peak) + refused(peak)).isGreaterThan(peak.size() - 30);
         assertThat(succeeded(after)).isEqualTo(after.size());
         assertThat(shedding.advice()).isEmpty();
+    }
+
+    /** A follower with a small share takes the link for a slow path, and its larger window makes some commands late. */
+    @Test
+    void sendersThatShareANarrowLinkKeepMostOfTheGoodputAndRecoverInTwoTimeouts() {
+        begin(From.EVERYWHERE, Limit.LINK);
+
+        offer(200, 25);
+        var peak = offer(200, 30);
+        cluster.peers()
+                .forEach(peer -> assertThat(replica(peer).health().problem()).isEmpty());
+        offer(10, 20);
+        var after = offer(10, 15);
+        run(10_000);
+
+        assertThat(succeeded(peak)).isGreaterThan(480);
+        assertThat(succeeded(after)).isEqualTo(after.size());
     }
 
     @ParameterizedTest
@@ -229,6 +244,25 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         run(10_100);
 
         assertThat(succeeded(burst)).isEqualTo(3_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER", "FOLLOWER", "CLIENT"})
+    void sheddingEndsAlthoughSyncsStaySlow(From from) {
+        begin(from, Limit.APPLY);
+        commandBytes = 4_000;
+        offer(10, 2);
+        Duration sync = Duration.ofMillis(700);
+        cluster.nodes()
+                .forEach(node -> node.disk().options(new DiskOptions(sync, sync, 0, Duration.ZERO, Long.MAX_VALUE)));
+        offer(40, 30);
+        applyTakes(0);
+
+        offer(40, 30);
+        var after = offer(40, 10);
+        run(10_100);
+
+        assertThat(succeeded(after)).isEqualTo(after.size());
     }
 
     @Test
