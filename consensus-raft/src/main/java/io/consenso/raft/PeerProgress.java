@@ -22,6 +22,8 @@ final class PeerProgress {
         SNAPSHOT
     }
 
+    private static final long BYTES_AFTER_LOSS = 256 << 10;
+
     private final PeerId peer;
     private final boolean isWitness;
     private final RaftOptions options;
@@ -50,6 +52,12 @@ final class PeerProgress {
     /** A rejection of a lower index may answer an append from before the last rewind. */
     private long staleBelow;
 
+    /**
+     * The limit of the unacknowledged bytes. A further loss makes all appends behind it useless, so the limit is small after a
+     * loss, and grows by what the peer acknowledges.
+     */
+    private long windowBytes;
+
     PeerProgress(PeerId peer, boolean isWitness, RaftOptions options, long next, long nowNanos) {
         this(peer, isWitness, options, next, nowNanos, 0);
     }
@@ -61,6 +69,7 @@ final class PeerProgress {
         this.options = options;
         this.next = next;
         firstNext = next;
+        windowBytes = options.inFlightBytesMax();
         pace = new CatchUpPace(nowNanos);
         heardAt = nowNanos;
         lastProgressAt = nowNanos;
@@ -135,13 +144,17 @@ final class PeerProgress {
         sentCommit = Math.max(sentCommit, commit);
     }
 
+    /** Returns the limit of the next append, which is lower after a loss. */
+    long appendBytes(long bytesMax) {
+        return windowBytes < options.inFlightBytesMax() ? Math.min(bytesMax, windowBytes) : bytesMax;
+    }
+
     boolean mayAppend(long lastIndex) {
         return next <= Math.min(lastIndex, removedAt)
                 && switch (mode) {
                     case PROBE -> !isProbeSent;
                     case REPLICATE ->
-                        inFlight.count() < options.inFlightMessagesMax()
-                                && inFlight.bytes() < options.inFlightBytesMax();
+                        inFlight.count() < options.inFlightMessagesMax() && inFlight.bytes() < windowBytes;
                     case SNAPSHOT -> false;
                 };
     }
@@ -195,7 +208,9 @@ final class PeerProgress {
         }
         match = index;
         next = Math.max(next, match + 1);
+        long bytesBefore = inFlight.bytes();
         inFlight.releaseTo(match);
+        windowBytes += Math.min(bytesBefore - inFlight.bytes(), options.inFlightBytesMax() - windowBytes);
         lastProgressAt = nowNanos;
         if (mode != Mode.REPLICATE && next >= firstIndex) {
             next = match + 1;
@@ -230,6 +245,7 @@ final class PeerProgress {
         staleBelow = next - 1;
         next = Math.max(match + 1, index);
         rewoundTo = next;
+        windowBytes = Math.min(windowBytes, BYTES_AFTER_LOSS);
         // The peer has the earlier appends, but they may still wait for its disk.
         inFlight.removeAfter(next - 1);
     }

@@ -194,7 +194,7 @@ final class Replication {
 
     /** Sends one message with the next entries up to index {@code last}, and returns them. Sends none while they are read. */
     private List<Entry> appendNext(PeerProgress peer, long last, long bytesMax) {
-        List<Entry> entries = state.log().loadedFrom(peer.next(), bytesMax);
+        List<Entry> entries = state.log().loadedFrom(peer.next(), peer.appendBytes(bytesMax));
         if (entries.isEmpty()) {
             return entries;
         }

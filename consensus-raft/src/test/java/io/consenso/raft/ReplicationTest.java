@@ -262,6 +262,17 @@ class ReplicationTest {
     }
 
     @Test
+    void afterALossTheWindowGrowsWithTheAcknowledgements() {
+        EngineHarness harness = new EngineHarness().leadCommitted();
+        for (int i = 0; i < 8; i++) {
+            harness.propose("x".repeat(300_000)).pollAndPersist();
+        }
+        assertThat(rejectAfterEntryOne(harness, 2)).hasSize(1);
+        assertThat(harness.receive(N2, new Message.AppendAccepted(1, 2)).poll().sendNow())
+                .hasSize(2);
+    }
+
+    @Test
     void aPeerThatAlsoMissesTheRepeatedEntriesGetsOnlyAProbe() {
         EngineHarness harness = afterALostAppend();
         harness.propose("d").pollAndPersist();
