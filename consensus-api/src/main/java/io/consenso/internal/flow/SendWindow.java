@@ -120,7 +120,12 @@ final class SendWindow {
     }
 
     long freeCommands(long extraNanos, long nowNanos) {
-        long applicable = 1 + (timeoutNanos / 20 + 3 * commitNanos + extraNanos) / Math.max(1, applyNanos);
+        long workNanos = timeoutNanos / 20 + 3 * commitNanos;
+        if (last.nanos() > 2 * workNanos) {
+            // Other senders keep the state machine busy during the commits.
+            workNanos = timeoutNanos / 20;
+        }
+        long applicable = 1 + (workNanos + extraNanos) / Math.max(1, applyNanos);
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
         long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);
         // An overdue answer shows a narrow link before there is a sample.
