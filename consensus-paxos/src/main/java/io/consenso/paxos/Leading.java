@@ -58,6 +58,9 @@ final class Leading extends Phase {
     /** The end of the last excused silence of each peer. It only keeps this leader from stepping down. */
     private final Map<PeerId, Long> excusedTo = new HashMap<>();
 
+    /** Until this time, a congested link explains why chosen values have not arrived. */
+    private long learningExcusedTo = Long.MIN_VALUE;
+
     /**
      * The last slot in which an earlier leader may have proposed. This leader proposes in all slots up to here before
      * it accepts commands.
@@ -320,6 +323,9 @@ final class Leading extends Phase {
         if (peers.contains(peer) && peers.heardAt(peer) >= fromNanos) {
             excusedTo.put(peer, toNanos);
         }
+        if (lastProgressAt >= fromNanos) {
+            learningExcusedTo = toNanos;
+        }
     }
 
     /**
@@ -333,7 +339,7 @@ final class Leading extends Phase {
             chosenBefore = state().chosen();
             lastProgressAt = now;
         }
-        return now - lastProgressAt >= 2 * state().electionTimeoutNanos();
+        return now - Math.max(lastProgressAt, learningExcusedTo) >= 2 * state().electionTimeoutNanos();
     }
 
     private void heard(PeerId from, long chosenThere) {

@@ -3,15 +3,20 @@
 package io.consenso.lab.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.examples.Protocol;
 import io.consenso.lab.overload.OpenLoad.Call;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class OverloadTrialTest {
     private static final List<Call> CALLS = List.of(
@@ -20,6 +25,21 @@ final class OverloadTrialTest {
             new Call(2, 0, 0, 0, new ConsensusException.OutcomeUnknown("")),
             new Call(3, 0, 0, 0, new ConsensusException.Overloaded("")),
             new Call(4, 0, 0, 0, new ConsensusException.NotLeader("", Optional.empty())));
+
+    @Tag("slow")
+    @ParameterizedTest(name = "{2}")
+    @CsvSource({
+        "RAFT, 121, senders without an answer join an overload",
+        "RAFT, 136, a steady load has gaps",
+        "RAFT, 1154, a narrow link loses appends",
+        "RAFT, 1811, several senders are far apart",
+        "PAXOS, 1850, a new leader learns values behind its own proposals"
+    })
+    void theGroupRecovers(Protocol protocol, long seed, String situation) {
+        assertThatCode(() -> OverloadTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed))
+                .as(situation)
+                .doesNotThrowAnyException();
+    }
 
     @Test
     void onlyAnUnknownOutcomeMayGoEitherWay() {
