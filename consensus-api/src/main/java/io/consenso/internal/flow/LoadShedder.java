@@ -49,10 +49,18 @@ final class LoadShedder {
             roundEnd = NONE;
             older = newer;
             newer = sample;
-            // Slow rounds would take too long to add up, and two of them are no single stall.
-            boolean hasEvidence = isSaturated() || (rounds > 0 && older.nanos() > timeoutNanos / 5);
-            isShedding |= hasEvidence && nowNanos - roundDeadlineNanos > 0;
-            rounds = isShedding ? ROUNDS_MIN : Math.min(ROUNDS_MIN, rounds + 1);
+            isShedding |= isSaturated() && nowNanos - roundDeadlineNanos > 0;
+            rounds = Math.min(ROUNDS_MIN, rounds + 1);
+        }
+    }
+
+    /** Begins to shed by this sample, because slow rounds would take too long to add up. */
+    void begin(Sample sample) {
+        if (!isShedding) {
+            older = sample;
+            newer = sample;
+            rounds = ROUNDS_MIN;
+            isShedding = true;
         }
     }
 

@@ -78,7 +78,10 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Notes the arrival of an item, and returns whether it would miss its deadline behind the waiting ones. */
     public boolean refuses(T item, long nowNanos) {
-        arrivedAtNanos = item.commands() > 0 && !item.isRenewal() ? nowNanos : arrivedAtNanos;
+        if (item.commands() > 0 && !item.isRenewal()) {
+            arrivedAtNanos = nowNanos;
+            window.setTimeLeft(item.deadlineNanos() - nowNanos);
+        }
         return !item.isRenewal() && shedder.refusesBehind(commands, bytes, item.deadlineNanos() - nowNanos);
     }
 
@@ -148,7 +151,10 @@ public final class SendQueue<T extends SendQueue.Item> {
         }
         // The oldest batch is probably applied in part.
         long doneNanos = Math.min(ageNanos, window.ageNanos(nowNanos));
-        boolean canSucceed = !shedder.isShedding() && window.workNanosWith(commands) < (double) (leftNanos + doneNanos);
+        double neededNanos = window.nanosOfOthers()
+                + window.workNanosWith(commands)
+                - Math.min((double) doneNanos, window.workNanosWith(0));
+        boolean canSucceed = !shedder.isShedding() && neededNanos < (double) leftNanos;
         return canSucceed ? ageNanos + doneNanos : 0;
     }
 
@@ -200,8 +206,11 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Reports that the group has completed the batches up to this position, whether in time or not. */
     public void answered(long end, long nowNanos) {
-        window.answered(end, nowNanos);
+        boolean isLateAgain = window.answered(end, nowNanos);
         shedder.answered(end, window.last(), nowNanos);
+        if (isLateAgain && commands > 0) {
+            shedder.begin(window.last());
+        }
     }
 
     /** Reports that the leader has refused the batches up to this position. */

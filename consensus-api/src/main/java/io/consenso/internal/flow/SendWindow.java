@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * request timeout. Three limits apply together. Not thread-safe.
  *
  * <ul>
- *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits.
- *   <li>Links and disks must be able to carry their bytes in a seventh of the timeout, at the rate of the last answer.
+ *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits if it would idle meanwhile.
+ *   <li>Links and disks must be able to carry their bytes, as {@link ByteLimit} estimates.
  *   <li>Their number grows by a factor with each answer, because the next commands may cost more than the last ones.
  * </ul>
  *
@@ -23,11 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class SendWindow {
     private static final int GROWTH_MAX = 64;
     private static final int FIRST_COMMANDS = 128;
-    private static final long FIRST_BYTES = 2 << 20;
-    private static final long BYTES_MIN = 32 << 10;
     private static final int BATCHES_MAX = 4_096;
 
     private final long timeoutNanos;
+    private final ByteLimit byteLimit;
     private final ArrayDeque<Batch> batches = new ArrayDeque<>(2);
 
     // Totals since the start.
@@ -39,23 +38,11 @@ final class SendWindow {
     private long activeAtNanos;
     private long busySinceNanos;
     private long overloadedUntilNanos = Long.MIN_VALUE;
+    private long backlogNanos;
     private long applyNanos;
     private long commitNanos;
     private boolean isCostHidden;
-    private boolean isOverloaded;
-    private boolean hasPaused;
-    private boolean isPathSlow;
-    private long smallSinceNanos;
-    private long slowAtNanos;
-
-    /** The time of an answer that has waited for few bytes. A smaller window would not shorten it. */
-    private long baseNanos;
-
-    /** The shortest time of an answer. Unlike the base, it rises only after a pause, not with the queues of others. */
-    private long fastestNanos;
-
     private long commandsMax = FIRST_COMMANDS;
-    private long bytesMax = FIRST_BYTES;
     private Sample last = new Sample(0, 0, 1, 1);
 
     /**
@@ -69,6 +56,11 @@ final class SendWindow {
             return (long) ((double) spanNanos
                     * Math.min((double) moreCommands / (double) commands, (moreBytes + 1.0) / (bytes + 1.0)));
         }
+
+        /** Returns how much the group completes in this time, if it has completed this amount during the sample. */
+        long scale(long amount, long timeNanos) {
+            return (long) ((double) amount * Math.min(GROWTH_MAX, (double) timeNanos / (double) spanNanos));
+        }
     }
 
     /** Commands that were sent together, with the totals and what was under way afterwards. */
@@ -80,18 +72,31 @@ final class SendWindow {
             long sentCommands,
             long sentBytes,
             long commands,
-            long bytes) {}
+            long bytes,
+            boolean followsSlowAnswer) {}
 
     SendWindow(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
+        byteLimit = new ByteLimit(timeoutNanos);
+        setTimeLeft(timeoutNanos);
     }
 
     void setTimes(long newApplyNanos, long newCommitNanos) {
         applyNanos = newApplyNanos;
         commitNanos = newCommitNanos;
         if (sentCommands == 0) {
-            fastestNanos = 2 * commitNanos;
+            byteLimit.expect(2 * commitNanos);
         }
+    }
+
+    /** Sets how much time the newest command has. A remote client may have a much shorter timeout than its leader. */
+    void setTimeLeft(long nanos) {
+        backlogNanos = Math.min(timeoutNanos / 20, Math.max(0, nanos) / 5);
+    }
+
+    /** Returns about how long the last answer has waited for the work of other senders. */
+    double nanosOfOthers() {
+        return Math.max(0, (double) (last.nanos() - 2 * commitNanos) - (double) last.commands() * (double) applyNanos);
     }
 
     void setCostHidden(boolean isHidden) {
@@ -113,23 +118,19 @@ final class SendWindow {
         if (batches.isEmpty() && nowNanos >= overloadedUntilNanos && nowNanos - activeAtNanos > timeoutNanos / 10) {
             // After a pause, the application may do something else.
             commandsMax = FIRST_COMMANDS;
-            hasPaused = true;
+            byteLimit.paused();
         }
         long free = freeCommands(extraNanos, nowNanos);
         return free == 0 && mustProbe(nowNanos) ? 1 : free;
     }
 
     long freeCommands(long extraNanos, long nowNanos) {
-        long workNanos = timeoutNanos / 20 + 3 * commitNanos;
-        if (last.nanos() > 2 * workNanos) {
-            // Other senders keep the state machine busy during the commits.
-            workNanos = timeoutNanos / 20;
-        }
+        // The state machine needs work for the time of the commits, unless other senders bring it.
+        long workNanos = backlogNanos + Math.max(0, 3 * commitNanos - (long) nanosOfOthers());
         long applicable = 1 + (workNanos + extraNanos) / Math.max(1, applyNanos);
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
         long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);
-        // An overdue answer shows a narrow link before there is a sample.
-        boolean isClogged = sentBytes - answeredBytes > FIRST_BYTES / 8 && ageNanos(nowNanos) > targetNanos();
+        boolean isClogged = byteLimit.isClogged(sentBytes - answeredBytes, ageNanos(nowNanos), isCostHidden);
         return byteRoom() > 0 && !isClogged ? Math.max(0, room) : 0;
     }
 
@@ -156,11 +157,8 @@ final class SendWindow {
         overloadedUntilNanos = nowNanos + timeoutNanos;
     }
 
-    /** Where bytes are the limit, short batches keep all links and disks on their way busy at the same time. */
     long byteRoom() {
-        return Math.min(
-                bytesMax - (sentBytes - answeredBytes),
-                bytesMax / (!isCostHidden && (isOverloaded || bytesMax < FIRST_BYTES) ? 8 : 2));
+        return byteLimit.room(sentBytes - answeredBytes, isCostHidden);
     }
 
     /** Expired commands are not repeated. If they were lost, only the answer to a later one frees their places. */
@@ -185,7 +183,8 @@ final class SendWindow {
                 sentCommands,
                 sentBytes,
                 commands(),
-                sentBytes - answeredBytes));
+                sentBytes - answeredBytes,
+                last.nanos() > timeoutNanos / 5));
     }
 
     /** Frees the places of the batches up to this position. Returns the last of them. */
@@ -208,14 +207,17 @@ final class SendWindow {
         remove(end);
         noteOverload(nowNanos);
         commandsMax = 1 + commandsMax / 2;
-        bytesMax = Math.max(BYTES_MIN, bytesMax / 2);
+        byteLimit.halve();
     }
 
-    void answered(long end, long nowNanos) {
+    /** Returns whether the batch is late, and was sent after a slow answer. A single stall does not cause that. */
+    boolean answered(long end, long nowNanos) {
         Batch batch = remove(end);
         if (batch == null) {
-            return;
-        } else if (nowNanos - batch.deadlineNanos() > 0) {
+            return false;
+        }
+        boolean isLate = nowNanos - batch.deadlineNanos() > 0;
+        if (isLate) {
             noteOverload(nowNanos);
         }
         activeAtNanos = nowNanos;
@@ -225,36 +227,15 @@ final class SendWindow {
                 Math.max(1, nowNanos - batch.sentAtNanos()),
                 Math.max(1, nowNanos - batch.busySinceNanos()));
         busySinceNanos = nowNanos;
-        fastestNanos = hasPaused && last.bytes() < BYTES_MIN / 2 ? last.nanos() : Math.min(fastestNanos, last.nanos());
-        hasPaused = false;
-        if (last.bytes() <= 3 * BYTES_MIN || last.commands() == 1) {
-            baseNanos = last.nanos();
-        }
-        isOverloaded = nowNanos < overloadedUntilNanos;
-        watchPath(nowNanos);
-        resizeCommands();
-        resizeBytes();
+        boolean isOverloaded = nowNanos < overloadedUntilNanos;
+        resizeCommands(isOverloaded);
+        byteLimit.answered(last, isOverloaded, isCostHidden, nowNanos);
+        return isLate && batch.followsSlowAnswer();
     }
 
-    /**
-     * If even the smallest window stays slow, the time does not depend on the bytes, and the window itself prolongs the
-     * overload. It then allows slower answers: for a few timeouts, and beyond that for as long as this avoids the overload.
-     */
-    private void watchPath(long nowNanos) {
-        if (!isOverloaded || bytesMax > 2 * BYTES_MIN) {
-            smallSinceNanos = nowNanos;
-        }
-        boolean isStuck = bytesMax == BYTES_MIN && nowNanos - smallSinceNanos > timeoutNanos;
-        if ((isStuck || (isPathSlow && !isOverloaded)) && last.spanNanos() > timeoutNanos / 7) {
-            isPathSlow = true;
-            slowAtNanos = nowNanos;
-        }
-        isPathSlow &= (nowNanos - slowAtNanos) / 6 < timeoutNanos;
-    }
-
-    private void resizeCommands() {
+    private void resizeCommands(boolean isOverloaded) {
         if (isOverloaded || isCostHidden) {
-            long fitting = 1 + scale(last.commands(), Math.max(timeoutNanos / 4, 4 * commitNanos));
+            long fitting = 1 + last.scale(last.commands(), Math.max(timeoutNanos / 4, 4 * commitNanos));
             boolean wasUsed = last.commands() >= commandsMax / 4;
             // A few quick commands, such as a renewal, say nothing about a full window.
             if (wasUsed || (fitting < commandsMax && fitting <= GROWTH_MAX * last.commands())) {
@@ -263,27 +244,6 @@ final class SendWindow {
         } else {
             commandsMax = Math.max(FIRST_COMMANDS, Math.max(GROWTH_MAX * last.commands(), commandsMax / 2));
         }
-    }
-
-    private void resizeBytes() {
-        // A few bytes say nothing about the bandwidth.
-        bytesMax = last.bytes() < BYTES_MIN / 2 && !isOverloaded
-                ? Math.max(FIRST_BYTES, bytesMax / 2)
-                : Math.max(BYTES_MIN, scale(last.bytes(), targetNanos()));
-    }
-
-    /** Returns how long answers should take. It must exceed what even an almost empty window needs. */
-    private long targetNanos() {
-        long neededNanos = isOverloaded
-                ? Math.min(timeoutNanos, 2 * fastestNanos)
-                : Math.max(3 * fastestNanos, Math.min(timeoutNanos / 3, 3 * baseNanos));
-        // A primary works in turns, so a command also waits for the entry before its own.
-        return Math.max(timeoutNanos / (isPathSlow ? 2 : 7), isCostHidden ? 2 * neededNanos : neededNanos);
-    }
-
-    /** Returns how much the group completes in this time, if it has completed this amount during the last sample. */
-    private long scale(long amount, long nanos) {
-        return (long) ((double) amount * Math.min(GROWTH_MAX, (double) nanos / (double) last.spanNanos()));
     }
 
     Sample last() {

@@ -33,6 +33,8 @@ final class OverloadTrialTest {
         "RAFT, 136, a steady load has gaps",
         "RAFT, 1154, a narrow link loses appends",
         "RAFT, 1811, several senders are far apart",
+        "RAFT, 2328, distant senders share a slow state machine",
+        "PAXOS, 2445, two followers begin together on a narrow link",
         "PAXOS, 1850, a new leader learns values behind its own proposals"
     })
     void theGroupRecovers(Protocol protocol, long seed, String situation) {

@@ -47,6 +47,7 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
     private final List<Caller> callers = new ArrayList<>();
     private final List<CompletableFuture<Bytes>> calls = new ArrayList<>();
     private PeerId leader;
+    private ClientOptions clientOptions = ClientOptions.defaults();
     private int commandBytes = Integer.BYTES;
 
     enum From {
@@ -144,6 +145,18 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         assertThat(succeeded(peak) + refused(peak)).isGreaterThan(peak.size() - 30);
         assertThat(succeeded(after)).isEqualTo(after.size());
         assertThat(shedding.advice()).isEmpty();
+    }
+
+    @Test
+    void clientsWithAMuchShorterTimeoutThanTheLeaderKeepTheirGoodput() {
+        clientOptions = clientOptions.withRequestTimeout(Duration.ofMillis(500));
+        begin(From.MANY_CLIENTS, Limit.APPLY);
+        applyTakes(20);
+        offer(100, 5);
+        var peak = offer(100, 6);
+        run(2_000);
+
+        assertThat(succeeded(peak)).isGreaterThan(270);
     }
 
     /** A follower with a small share takes the link for a slow path, and its larger window makes some commands late. */
@@ -429,8 +442,8 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
                     return Set.copyOf(cluster.peers());
                 }
             };
-            process.run(() -> callers.add(
-                    new Caller(process, Client.open(toMembers, GROUP, ClientOptions.defaults(), process.host()))));
+            process.run(() ->
+                    callers.add(new Caller(process, Client.open(toMembers, GROUP, clientOptions, process.host()))));
         }
     }
 

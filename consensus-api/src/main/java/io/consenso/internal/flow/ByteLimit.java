@@ -1,0 +1,101 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.internal.flow;
+
+import io.consenso.internal.flow.SendWindow.Sample;
+
+/**
+ * How many bytes a sender may have under way: what links and disks carry in a seventh of the request timeout, at the rate of
+ * the last answer. That time is longer where even a few bytes get slow answers. Not thread-safe.
+ */
+final class ByteLimit {
+    /** Every sender may use this before it knows the bandwidth, and all of them may begin together. */
+    private static final long FIRST_BYTES = 512 << 10;
+
+    private static final long BYTES_MIN = 32 << 10;
+
+    /** A limit below this shows a narrow link or a slow disk. */
+    private static final long NARROW_BYTES = 2 << 20;
+
+    private final long timeoutNanos;
+    private long bytesMax = FIRST_BYTES;
+    private boolean isOverloaded;
+    private boolean hasPaused;
+    private boolean isPathSlow;
+    private long smallSinceNanos;
+    private long slowAtNanos;
+
+    /** The time of an answer that has waited for few bytes. A smaller window would not shorten it. */
+    private long baseNanos;
+
+    /** The shortest time of an answer. Unlike the base, it rises only after a pause, not with the queues of others. */
+    private long fastestNanos;
+
+    ByteLimit(long timeoutNanos) {
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /** Sets how long the first answer should take. */
+    void expect(long nanos) {
+        fastestNanos = nanos;
+    }
+
+    void paused() {
+        hasPaused = true;
+    }
+
+    void halve() {
+        bytesMax = Math.max(BYTES_MIN, bytesMax / 2);
+    }
+
+    /** Returns the room in the next batch. On a narrow path, short batches keep all links and disks busy at the same time. */
+    long room(long usedBytes, boolean isCostHidden) {
+        boolean isNarrow = isOverloaded || (bytesMax < NARROW_BYTES && bytesMax != FIRST_BYTES);
+        return Math.min(bytesMax - usedBytes, bytesMax / (isNarrow && !isCostHidden ? 8 : 2));
+    }
+
+    /** An overdue answer shows a narrow link before there is a sample. */
+    boolean isClogged(long usedBytes, long ageNanos, boolean isCostHidden) {
+        return usedBytes > FIRST_BYTES / 2 && ageNanos > targetNanos(isCostHidden);
+    }
+
+    void answered(Sample last, boolean isGroupOverloaded, boolean isCostHidden, long nowNanos) {
+        boolean isShort = last.bytes() < BYTES_MIN / 2;
+        fastestNanos = hasPaused && isShort ? last.nanos() : Math.min(fastestNanos, last.nanos());
+        hasPaused = false;
+        if (last.bytes() <= 3 * BYTES_MIN || last.commands() == 1) {
+            baseNanos = last.nanos();
+        }
+        isOverloaded = isGroupOverloaded;
+        watchPath(last, nowNanos);
+        // A few bytes say nothing about the bandwidth.
+        bytesMax = isShort && !isOverloaded
+                ? Math.max(FIRST_BYTES, bytesMax / 2)
+                : Math.max(BYTES_MIN, last.scale(last.bytes(), targetNanos(isCostHidden)));
+    }
+
+    /**
+     * If even the smallest window stays slow, the time does not depend on the bytes, and the window itself prolongs the
+     * overload. It then allows slower answers: for a few timeouts, and beyond that for as long as this avoids the overload.
+     */
+    private void watchPath(Sample last, long nowNanos) {
+        if (!isOverloaded || bytesMax > 2 * BYTES_MIN) {
+            smallSinceNanos = nowNanos;
+        }
+        boolean isStuck = bytesMax == BYTES_MIN && nowNanos - smallSinceNanos > timeoutNanos;
+        if ((isStuck || (isPathSlow && !isOverloaded)) && last.spanNanos() > timeoutNanos / 7) {
+            isPathSlow = true;
+            slowAtNanos = nowNanos;
+        }
+        isPathSlow &= (nowNanos - slowAtNanos) / 6 < timeoutNanos;
+    }
+
+    /** Returns how long answers should take. It must exceed what even an almost empty window needs. */
+    private long targetNanos(boolean isCostHidden) {
+        long neededNanos = isOverloaded
+                ? Math.min(timeoutNanos, 2 * fastestNanos)
+                : Math.max(3 * fastestNanos, Math.min(timeoutNanos / 3, 3 * baseNanos));
+        // A primary works in turns, so a command also waits for the entry before its own.
+        return Math.max(timeoutNanos / (isPathSlow ? 2 : 7), isCostHidden ? 2 * neededNanos : neededNanos);
+    }
+}
