@@ -440,7 +440,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         Calls.Caller caller = (answer, failure) -> done.complete(true);
         beginSubmitted();
         long now = host.nanoTime();
-        commands.close()
+        commands.close(now)
                 .ifPresentOrElse(
                         request -> calls.add(request, Routes::leader, caller, CLOSE_SESSION_NANOS, now, now),
                         () -> done.complete(true));

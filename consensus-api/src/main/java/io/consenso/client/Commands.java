@@ -209,8 +209,11 @@ final class Commands {
         reopen();
     }
 
-    /** Stops sending. Returns the request that closes the session, if the group may have opened it. */
-    Optional<ClientRequest.Builder> close() {
+    /** Sends the last commands. Returns the request that closes the session, if the group may have opened it. */
+    Optional<ClientRequest.Builder> close(long nowNanos) {
+        if (unsent.flush(nowNanos)) {
+            run(nowNanos);
+        }
         isClosing = true;
         return hasAskedToOpen
                 ? Optional.of(

@@ -29,7 +29,7 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long arrivedAtNanos;
     private boolean hasRenewal;
 
-    /** Whether the last batch has left commands behind. */
+    /** Whether the last batch has left commands behind, or had no room. */
     private boolean isBacklogged;
 
     private long commandRoom;
@@ -111,6 +111,22 @@ public final class SendQueue<T extends SendQueue.Item> {
         ordinary.removeIf(item -> condition.test(item) && urgent.add(item));
     }
 
+    /**
+     * Lets all waiting items pass the window, because their sender closes. Does nothing under overload, where they would
+     * displace the commands of others. Returns whether this frees items that were held back.
+     */
+    public boolean flush(long nowNanos) {
+        if (shedding(nowNanos).isPresent()) {
+            return false;
+        }
+        promote(item -> true);
+        return isBacklogged;
+    }
+
+    public boolean hasUrgent() {
+        return !urgent.isEmpty();
+    }
+
     private void promoteRenewals() {
         if (hasRenewal) {
             hasRenewal = false;
@@ -131,7 +147,8 @@ public final class SendQueue<T extends SendQueue.Item> {
             commandRoom /= 2;
         }
         byteRoom = Math.max(1, window.byteRoom());
-        if (isBacklogged || commandRoom == 0) {
+        isBacklogged |= commandRoom == 0;
+        if (isBacklogged) {
             promoteRenewals();
         }
         return next() != null;

@@ -58,6 +58,7 @@ final class ReplicaAssembly {
     private final Host.Lane submitting;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean skipsLastSnapshot;
+    private CompletableFuture<?> handOverBegun = CompletableFuture.completedFuture(true);
     private volatile Optional<ClientServer> clients = Optional.empty();
     private volatile Optional<MemberCalls> calls = Optional.empty();
 
@@ -163,12 +164,16 @@ final class ReplicaAssembly {
         virtualCallers.submitWaiting();
         // First, so that the last positions enter the log before the hand-over.
         features.effects.consumers().stop(ReplicaContext.closedFault());
-        var unused = loop.end().prepareStop();
+        handOverBegun = loop.batcher().flush().thenRun(() -> { var unused = loop.end().prepareStop(); });
         return true;
     }
 
     /** Waits for the hand-over until this time. Then fails the requests, and lets the state machine begin nothing new. */
     void stop(long handOverUntilNanos) {
+        long flushNanos = handOverUntilNanos
+                - ReplicaContext.HAND_OVER_NANOS_MAX / 2
+                - context.host().nanoTime();
+        context.host().await(handOverBegun, Math.max(0, flushNanos));
         long left = Math.max(0, handOverUntilNanos - context.host().nanoTime());
         context.host().await(loop.end().prepareStop(), left);
         context.node().addresses().clients().stopServing(context.group());

@@ -210,6 +210,11 @@ final class ClientQueue {
         }
     }
 
+    /** Lets the blocks pass the window, because a client that has closed cannot send them to the next leader. */
+    void flush(long nowNanos) {
+        queue.flush(nowNanos);
+    }
+
     /** Drops the waiting blocks. Their owners send them again. */
     void clear() {
         queue.removeIf(waiting -> true).forEach(waiting -> waiting.release().run());

@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -93,6 +94,9 @@ public final class ProposalBatcher {
 
     /** Whether the leader's own commands have left no room for a long block of others, which then gets the next entry. */
     private boolean areOthersDisplaced;
+
+    /** Null until the replica begins to close. */
+    private volatile @Nullable CompletableFuture<Boolean> flushed;
 
     private long lastMillis;
     private long nextProposal = 1;
@@ -202,6 +206,24 @@ public final class ProposalBatcher {
     void shed(Optional<PeerId> leader, long nowNanos) {
         requests.shedCommands(nowNanos, leader);
         clients.shed(nowNanos);
+        CompletableFuture<Boolean> closing = flushed;
+        if (closing != null) {
+            clients.flush(nowNanos);
+            if (leader.isEmpty() || proposals.isFlushed()) {
+                closing.complete(true);
+            }
+        }
+    }
+
+    /** Sends the commands that the windows hold back. The future completes when those of this replica have left. Any thread. */
+    public CompletableFuture<?> flush() {
+        CompletableFuture<Boolean> done =
+                proposals.flush() ? new CompletableFuture<>() : CompletableFuture.completedFuture(true);
+        flushed = done;
+        if (!done.isDone()) {
+            wake.run();
+        }
+        return done;
     }
 
     /** Returns the capacity for these commands if some were refused lately. Any thread. */

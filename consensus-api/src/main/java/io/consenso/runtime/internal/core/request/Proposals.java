@@ -614,6 +614,15 @@ public final class Proposals {
         }
     }
 
+    /** See {@link SendQueue#flush}. */
+    public synchronized boolean flush() {
+        return waiting.flush(clock.getAsLong());
+    }
+
+    public synchronized boolean isFlushed() {
+        return !waiting.hasUrgent();
+    }
+
     /** Fails all commands and rejects new ones. */
     public void close(ConsensusException.Halted reason) {
         List<Pending> neverSent;
