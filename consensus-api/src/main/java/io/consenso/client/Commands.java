@@ -70,8 +70,8 @@ final class Commands {
 
         private @Nullable String refusal;
 
-        /** Sent commands expire in order, so a renewal takes the deadline of those that it has passed. */
-        private long expiresAtNanos;
+        /** A command that a renewal has passed can expire before it, and then keeps its place. */
+        private boolean isFinished;
 
         Pending(Bytes command, int version, long deadlineNanos) {
             super(command.length(), true, deadlineNanos);
@@ -105,7 +105,7 @@ final class Commands {
         }
 
         boolean hasOutcome() {
-            return result != null || refusal != null;
+            return isFinished || result != null || refusal != null;
         }
 
         void fail(ConsensusException failure) {
@@ -114,6 +114,10 @@ final class Commands {
 
         /** Ends with the result. If there is none, the outcome is unknown for this reason. */
         void finish(String reason) {
+            if (isFinished) {
+                return;
+            }
+            isFinished = true;
             if (refusal != null) {
                 fail(new ConsensusException.Overloaded(refusal));
             } else if (result == null) {
@@ -248,7 +252,6 @@ final class Commands {
                 if (needsConversion(next)) {
                     next.command = DownConversion.convert(next.command);
                 }
-                next.expiresAtNanos = unsent.firstDeadline(next.deadlineNanos);
                 unsent.take();
                 sent.add(next);
             } else {
@@ -426,8 +429,14 @@ final class Commands {
     }
 
     private void expire(long nowNanos) {
-        while (!sent.isEmpty() && sent.get(sent.first()).expiresAtNanos - nowNanos <= 0) {
-            finishBelow(sent.first() + 1, "no reply from the group before the deadline");
+        for (long sequence = sent.first(); sequence < sent.end(); sequence = Math.max(sequence + 1, sent.first())) {
+            Pending pending = sent.get(sequence);
+            if (pending.deadlineNanos - nowNanos <= 0) {
+                pending.finish("no reply from the group before the deadline");
+                finishBelow(0, "");
+            } else if (!pending.isRenewal) {
+                break;
+            }
         }
         SendQueue.Refused<Pending> refused = unsent.shed(nowNanos, isOpen);
         if (refused != null) {

@@ -27,6 +27,7 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long bytes;
     private long lastDeadlineNanos;
     private long arrivedAtNanos;
+    private long renewsUntilNanos = Long.MIN_VALUE;
     private boolean hasRenewal;
 
     /** Whether the last batch has left commands behind, or had no room. */
@@ -103,7 +104,26 @@ public final class SendQueue<T extends SendQueue.Item> {
     public boolean mayPromote(Predicate<T> condition) {
         long promoted =
                 ordinary.stream().filter(condition).mapToLong(Item::commands).sum();
-        return promoted == 1 || window.workNanosWith(promoted) < timeoutNanos / 4.0;
+        return promoted == 1
+                || window.workNanosWith(promoted
+                                + urgent.stream().mapToLong(Item::commands).sum())
+                        < timeoutNanos / 8.0;
+    }
+
+    /** Returns whether commands were shed lately, or the last one will probably miss its deadline. */
+    public boolean isOverloaded(long nowNanos) {
+        return shedding(nowNanos).isPresent()
+                || (shedder.isSaturated() && window.workNanosWith(commands) > (double) (lastDeadlineNanos - nowNanos));
+    }
+
+    /** Keeps the window from growing for an aging burst during the next timeout, because renewals would wait for it. */
+    public void noteRenewal(long nowNanos) {
+        renewsUntilNanos = nowNanos + timeoutNanos;
+    }
+
+    /** Returns the items that wait for the window and meet the condition. */
+    public List<T> select(Predicate<T> condition) {
+        return ordinary.stream().filter(condition).toList();
     }
 
     /** Lets these items pass the others and the window. */
@@ -162,7 +182,9 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long extraNanos(long nowNanos) {
         long leftNanos = lastDeadlineNanos - nowNanos;
         long ageNanos = Math.max(0, timeoutNanos - leftNanos);
-        if (ageNanos < timeoutNanos / 8 || shedding(nowNanos).isPresent()) {
+        if (ageNanos < timeoutNanos / 8
+                || nowNanos < renewsUntilNanos
+                || shedding(nowNanos).isPresent()) {
             // A gap in a steady load is not the end of a burst.
             return 0;
         }
@@ -257,7 +279,9 @@ public final class SendQueue<T extends SendQueue.Item> {
         }
         return new Refused<>(
                 items,
-                hasLeader && window.freeCommands(0, nowNanos) == 0
+                hasLeader
+                                && (window.freeCommands(0, nowNanos) == 0
+                                        || shedding(nowNanos).isPresent())
                         ? Optional.of(new ConsensusException.Overloaded(
                                 "the command has waited for earlier ones until its deadline"))
                         : Optional.empty());

@@ -164,7 +164,9 @@ final class ReplicaAssembly {
         virtualCallers.submitWaiting();
         // First, so that the last positions enter the log before the hand-over.
         features.effects.consumers().stop(ReplicaContext.closedFault());
-        handOverBegun = loop.batcher().flush().thenRun(() -> { var unused = loop.end().prepareStop(); });
+        handOverBegun = loop.batcher().flush().thenRun(() -> {
+            var unused = loop.end().prepareStop();
+        });
         return true;
     }
 

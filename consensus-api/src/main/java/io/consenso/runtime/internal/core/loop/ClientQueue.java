@@ -40,6 +40,8 @@ final class ClientQueue {
     private long encodedBatches;
     private long loggedBatches;
 
+    private boolean hasWaitingRenewal;
+
     /** @param block the part of the client's block that waits here */
     private record Waiting(ClientBlock origin, CommandBlock block, int commands, long deadlineNanos, Runnable release)
             implements SendQueue.Item {
@@ -89,19 +91,26 @@ final class ClientQueue {
     /** A renewal cannot pass the earlier commands of its session. So they go with it, or under overload give way. */
     private void promote(Waiting renewal, long nowNanos) {
         Predicate<Waiting> isOfSession =
-                other -> other.block().session() == renewal.block().session();
+                other -> other.block().session() == renewal.block().session() && other.end() <= renewal.end();
+        queue.noteRenewal(nowNanos);
         if (queue.mayPromote(isOfSession)) {
             queue.promote(isOfSession);
-        } else if (queue.shedding(nowNanos).isPresent()) {
+        } else if (queue.isOverloaded(nowNanos)) {
             queue.removeIf(isOfSession.and(other -> other.commands() > 0
                             && other.end() <= renewal.block().first()))
                     .forEach(other -> refuse(other, Optional.of(queue.refusal(nowNanos))));
             queue.promote(isOfSession);
+        } else {
+            hasWaitingRenewal = true;
         }
     }
 
     /** Refuses the blocks that cannot be answered in time. */
     void shed(long nowNanos) {
+        if (hasWaitingRenewal && queue.isOverloaded(nowNanos)) {
+            hasWaitingRenewal = false;
+            queue.select(waiting -> waiting.origin().renewsLease()).forEach(renewal -> promote(renewal, nowNanos));
+        }
         SendQueue.Refused<Waiting> refused = queue.shed(nowNanos, true);
         if (refused != null) {
             refused.items().forEach(waiting -> refuse(waiting, refused.overload()));

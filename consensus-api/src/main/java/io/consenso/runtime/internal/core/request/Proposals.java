@@ -129,8 +129,9 @@ public final class Proposals {
         private final Bytes command;
         private final CompletableFuture<Bytes> future;
         private final boolean isRenewal;
-        private long deadlineNanos;
+        private final long deadlineNanos;
         private int sendings;
+        private boolean hasExpired;
 
         private Pending(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {
             this.command = command;
@@ -373,10 +374,6 @@ public final class Proposals {
     }
 
     private void number(Pending pending) {
-        if (pending.isRenewal) {
-            // The ring expires from its head, so the commands that it has passed must not have earlier deadlines.
-            pending.deadlineNanos = waiting.firstDeadline(pending.deadlineNanos);
-        }
         waiting.take();
         if (tail - head == ring.length) {
             grow();
@@ -552,14 +549,13 @@ public final class Proposals {
             return false;
         }
         answerLate(nowNanos);
-        return isFirstLate(nowNanos)
-                && fail(
-                        nowNanos,
-                        () -> new ConsensusException.OutcomeUnknown("no reply from the group before the deadline"));
+        Supplier<ConsensusException> failure =
+                () -> new ConsensusException.OutcomeUnknown("no reply from the group before the deadline");
+        return isFirstLateOrRenewal(nowNanos) && fail(nowNanos, failure);
     }
 
-    private synchronized boolean isFirstLate(long nowNanos) {
-        return head < tail && ring[slot(head)].deadlineNanos - nowNanos <= 0;
+    private synchronized boolean isFirstLateOrRenewal(long nowNanos) {
+        return head < tail && (ring[slot(head)].deadlineNanos - nowNanos <= 0 || ring[slot(head)].isRenewal);
     }
 
     /**
@@ -652,6 +648,17 @@ public final class Proposals {
         synchronized (this) {
             while (head < tail && (nowNanos == Long.MAX_VALUE || ring[slot(head)].deadlineNanos - nowNanos <= 0)) {
                 failed.addAll(removeUpTo(head + 1));
+            }
+            // Commands that a renewal has passed expire before it, and keep their places.
+            for (long sequence = head; sequence < tail; sequence++) {
+                Pending pending = ring[slot(sequence)];
+                boolean isLate = pending.deadlineNanos - nowNanos <= 0;
+                if (isLate && !pending.hasExpired) {
+                    pending.hasExpired = true;
+                    failed.add(pending);
+                } else if (!isLate && !pending.isRenewal) {
+                    break;
+                }
             }
         }
         failed.forEach(pending -> callbacks.fail(pending.future, failure.get()));

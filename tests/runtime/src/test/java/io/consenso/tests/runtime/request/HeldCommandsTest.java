@@ -10,6 +10,7 @@ import io.consenso.GroupCalls;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.Replica;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -19,14 +20,16 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Closes a sender while its window holds commands back. Each command takes 20 ms. */
-class CloseAfterBurstTest extends ClusterTest<JournalMachine> {
+/** Closes a sender, or renews a lease, while the window holds commands back. Each command takes 20 ms. */
+class HeldCommandsTest extends ClusterTest<JournalMachine> {
     private final List<Bytes> proposed = new ArrayList<>();
+    private final List<CompletableFuture<Bytes>> calls = new ArrayList<>();
     private PeerId leader;
     private SimulatedNode process;
     private GroupCalls sender;
@@ -48,7 +51,7 @@ class CloseAfterBurstTest extends ClusterTest<JournalMachine> {
 
     @ParameterizedTest
     @CsvSource({"LEADER,4", "LEADER,20000", "FOLLOWER,4", "FOLLOWER,20000", "CLIENT,4", "CLIENT,20000"})
-    void theWholeBurstIsAppliedInOrder(From from, int commandBytes) {
+    void theWholeBurstIsAppliedInOrderAfterAClose(From from, int commandBytes) {
         begin(from);
         burst(300, commandBytes);
         run(200);
@@ -82,6 +85,23 @@ class CloseAfterBurstTest extends ClusterTest<JournalMachine> {
         assertThat(applied().size() - before).isBetween(1, 50);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aRenewalAndTheCommandsThatItPassesKeepTheirOwnDeadlines(From from) {
+        begin(from);
+        burst(1_000, 4);
+        run(1_000);
+        var renewal = process.call(() -> LibraryCalls.renew(Bytes.EMPTY, sender::propose));
+        run(200);
+        cluster.nodes().forEach(node -> node.workTakes(Work.APPLY, Duration.ofMillis(9_200)));
+        run(8_900);
+        assertThat(calls).allMatch(CompletableFuture::isDone);
+        assertThat(renewal).isNotDone();
+        cluster.nodes().forEach(node -> node.workTakes(Work.APPLY, Duration.ZERO));
+        run(1_000);
+        assertThat(renewal).isCompleted();
+    }
+
     private void begin(From from) {
         options.servesClients(true);
         leader = start(3, 1);
@@ -110,7 +130,7 @@ class CloseAfterBurstTest extends ClusterTest<JournalMachine> {
             Bytes command = Bytes.wrap(
                     ByteBuffer.allocate(commandBytes).putInt(proposed.size()).array());
             proposed.add(command);
-            var unused = process.call(() -> sender.propose(command));
+            calls.add(process.call(() -> sender.propose(command)));
         }
     }
 
