@@ -21,9 +21,11 @@ final class ByteLimit {
     private long bytesMax = FIRST_BYTES;
     private boolean isOverloaded;
     private boolean hasPaused;
-    private boolean isPathSlow;
     private long smallSinceNanos;
     private long slowAtNanos;
+
+    /** How long answers may take because the path is slow, or 0. Other senders must wait for that, too. */
+    private long slowNanos;
 
     /** The time of an answer that has waited for few bytes. A smaller window would not shorten it. */
     private long baseNanos;
@@ -83,11 +85,13 @@ final class ByteLimit {
             smallSinceNanos = nowNanos;
         }
         boolean isStuck = bytesMax == BYTES_MIN && nowNanos - smallSinceNanos > timeoutNanos;
-        if ((isStuck || (isPathSlow && !isOverloaded)) && last.spanNanos() > timeoutNanos / 7) {
-            isPathSlow = true;
+        if ((isStuck || (slowNanos > 0 && !isOverloaded)) && last.spanNanos() > timeoutNanos / 7) {
+            slowNanos =
+                    isStuck ? Math.min(timeoutNanos / 2, Math.max(timeoutNanos / 3, last.nanos() * 5 / 4)) : slowNanos;
             slowAtNanos = nowNanos;
+        } else if ((nowNanos - slowAtNanos) / 6 >= timeoutNanos) {
+            slowNanos = 0;
         }
-        isPathSlow &= (nowNanos - slowAtNanos) / 6 < timeoutNanos;
     }
 
     /** Returns how long answers should take. It must exceed what even an almost empty window needs. */
@@ -96,6 +100,6 @@ final class ByteLimit {
                 ? Math.min(timeoutNanos, 2 * fastestNanos)
                 : Math.max(3 * fastestNanos, Math.min(timeoutNanos / 3, 3 * baseNanos));
         // A primary works in turns, so a command also waits for the entry before its own.
-        return Math.max(timeoutNanos / (isPathSlow ? 2 : 7), isCostHidden ? 2 * neededNanos : neededNanos);
+        return Math.max(Math.max(timeoutNanos / 7, slowNanos), isCostHidden ? 2 * neededNanos : neededNanos);
     }
 }

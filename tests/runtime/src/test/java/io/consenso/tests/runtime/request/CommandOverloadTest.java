@@ -165,14 +165,16 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         begin(From.EVERYWHERE, Limit.LINK);
 
         offer(200, 25);
-        var peak = offer(200, 30);
+        // The shares of the senders swing, and so does the time that their commands wait. A short peak would measure
+        // that.
+        var peak = offer(200, 90);
         cluster.peers()
                 .forEach(peer -> assertThat(replica(peer).health().problem()).isEmpty());
         offer(10, 20);
         var after = offer(10, 15);
         run(10_000);
 
-        assertThat(succeeded(peak)).isGreaterThan(480);
+        assertThat(succeeded(peak)).isGreaterThan(3 * 540);
         assertThat(succeeded(after)).isEqualTo(after.size());
     }
 
