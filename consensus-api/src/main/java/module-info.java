@@ -66,20 +66,20 @@ module io.consenso.api {
     exports io.consenso.internal.version to
             io.consenso.partitions;
     exports io.consenso.runtime;
-    exports io.consenso.runtime.internal.commandlog to
+    exports io.consenso.runtime.internal.history.commandlog to
             consensus.cli,
             io.consenso.testkit;
     exports io.consenso.runtime.internal.core to
             io.consenso.testkit;
-    exports io.consenso.runtime.internal.history to
+    exports io.consenso.runtime.internal.history.store to
             consensus.cli,
             io.consenso.testkit;
-    exports io.consenso.runtime.internal.replay to
+    exports io.consenso.runtime.internal.history.replay to
             io.consenso.testkit;
-    exports io.consenso.runtime.internal.restore to
+    exports io.consenso.runtime.internal.history.restore to
             consensus.cli,
             io.consenso.testkit;
-    exports io.consenso.runtime.internal.scan to
+    exports io.consenso.runtime.internal.history.scan to
             consensus.cli;
     exports io.consenso.runtime.internal.timer to
             io.consenso.testkit;

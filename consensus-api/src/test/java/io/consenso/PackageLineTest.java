@@ -56,9 +56,10 @@ class PackageLineTest {
 
     private static final List<String> FEATURES = inRuntime(
             "bootstrap space leadership quiescence health version membership"
-                    + " clock divergence finality files history feed timer scan effects check migration snapshot archive repair restore commandlog remote");
+                    + " clock outcome.divergence outcome.finality files history.store feed timer history.scan effects"
+                    + " outcome.check migration snapshot history.archive repair history.restore history.commandlog remote");
 
-    private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica replay"))
+    private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica history.replay"))
             .flatMap(List::stream)
             .toList();
 

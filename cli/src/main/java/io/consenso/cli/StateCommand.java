@@ -8,7 +8,7 @@ import io.consenso.cli.internal.state.BackupState;
 import io.consenso.cli.internal.state.ShownRow;
 import io.consenso.cli.internal.state.StateSource;
 import io.consenso.client.Admin;
-import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.store.Archive;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;

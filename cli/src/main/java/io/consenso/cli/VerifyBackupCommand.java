@@ -6,7 +6,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.cli.internal.ArchiveReport;
 import io.consenso.cli.internal.PartitionsBackup;
 import io.consenso.runtime.Backup;
-import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.spi.ArchiveStore;
 import java.io.File;
 import java.io.IOException;

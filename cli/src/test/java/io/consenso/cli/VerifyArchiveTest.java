@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
-import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.HistoryWriter;
-import io.consenso.runtime.internal.history.LogPoint;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.HistoryWriter;
+import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Entry;
 import java.io.IOException;

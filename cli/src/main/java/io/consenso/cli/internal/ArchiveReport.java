@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli.internal;
 
-import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.ArchivedHistory;
-import io.consenso.runtime.internal.history.LogPoint;
-import io.consenso.runtime.internal.history.Moment;
-import io.consenso.runtime.internal.history.Verification;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
+import io.consenso.runtime.internal.history.store.LogPoint;
+import io.consenso.runtime.internal.history.store.Moment;
+import io.consenso.runtime.internal.history.store.Verification;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,12 +3,12 @@
 package io.consenso.cli.internal;
 
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.ArchivedHistory;
-import io.consenso.runtime.internal.history.LogPoint;
-import io.consenso.runtime.internal.history.Moment;
-import io.consenso.runtime.internal.restore.RestorePoint;
-import io.consenso.runtime.internal.restore.RestoreTarget;
+import io.consenso.runtime.internal.history.restore.RestorePoint;
+import io.consenso.runtime.internal.history.restore.RestoreTarget;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
+import io.consenso.runtime.internal.history.store.LogPoint;
+import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.util.ArrayList;

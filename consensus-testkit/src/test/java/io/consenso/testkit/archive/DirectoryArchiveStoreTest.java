@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
-import io.consenso.runtime.internal.history.Archive;
+import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.tests.fixtures.ArchiveStoreContract;
 import java.io.IOException;

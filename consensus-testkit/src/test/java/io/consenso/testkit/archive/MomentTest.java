@@ -5,7 +5,7 @@ package io.consenso.testkit.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.history.store.Moment;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
-import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.LogPoint;
-import io.consenso.runtime.internal.history.Moment;
-import io.consenso.runtime.internal.history.SnapshotUpload;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.LogPoint;
+import io.consenso.runtime.internal.history.store.Moment;
+import io.consenso.runtime.internal.history.store.SnapshotUpload;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.io.IOException;

@@ -3,8 +3,8 @@
 package io.consenso.lab.diskstate;
 
 import io.consenso.Bytes;
-import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.ArchivedHistory;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
 import io.consenso.spi.ArchiveStore;
 import java.io.IOException;
 import java.util.List;

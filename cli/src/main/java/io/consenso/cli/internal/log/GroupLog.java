@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli.internal.log;
 
-import io.consenso.runtime.internal.commandlog.CommandReader;
+import io.consenso.runtime.internal.history.commandlog.CommandReader;
 
 /**
  * The log of a group or of one partition.

@@ -3,8 +3,8 @@
 package io.consenso.cli.internal.log;
 
 import io.consenso.cli.internal.ShownBytes;
-import io.consenso.runtime.internal.commandlog.LoggedCommand;
-import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.history.commandlog.LoggedCommand;
+import io.consenso.runtime.internal.history.store.Moment;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -3,7 +3,7 @@
 package io.consenso.cli.internal.log;
 
 import io.consenso.ConsensusException;
-import io.consenso.runtime.internal.commandlog.LoggedCommand;
+import io.consenso.runtime.internal.history.commandlog.LoggedCommand;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ package io.consenso.cli.internal.state;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.WaitingTimer;
-import io.consenso.runtime.internal.scan.UnpackedSnapshot;
+import io.consenso.runtime.internal.history.scan.UnpackedSnapshot;
 import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.internal.state.inspect.CopiedState;
 import io.consenso.storage.rocksdb.proto.TableReply;

@@ -5,7 +5,7 @@ package io.consenso.cli.internal.state;
 import io.consenso.Bytes;
 import io.consenso.WaitingTimer;
 import io.consenso.cli.internal.ShownBytes;
-import io.consenso.runtime.internal.scan.StateQuestions;
+import io.consenso.runtime.internal.history.scan.StateQuestions;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ package io.consenso.cli.internal.state;
 import io.consenso.Bytes;
 import io.consenso.WaitingTimer;
 import io.consenso.client.Admin;
-import io.consenso.runtime.internal.scan.StateQuestions;
+import io.consenso.runtime.internal.history.scan.StateQuestions;
 import io.consenso.storage.rocksdb.proto.TableReply;
 import io.consenso.storage.rocksdb.proto.TableRequest;
 import java.io.IOException;

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.replica;
 import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.internal.flow.Capacity;
-import io.consenso.runtime.internal.archive.Archiver;
+import io.consenso.runtime.internal.history.archive.Archiver;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Storage;
 import java.util.Optional;

@@ -4,8 +4,8 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.DiskState;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.divergence.Outcomes;
 import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.outcome.divergence.Outcomes;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import java.io.IOException;
 

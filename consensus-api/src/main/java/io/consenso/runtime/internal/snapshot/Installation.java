@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.ForeignText;
 import io.consenso.SnapshotMeta;
-import io.consenso.runtime.internal.check.StateCheck;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
@@ -12,6 +11,7 @@ import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.outcome.check.StateCheck;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.Inbox;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.divergence.DigestComparison;
+import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogNeed;

@@ -5,11 +5,11 @@ package io.consenso.tests.runtime.archivetrial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.ArchivedHistory;
-import io.consenso.runtime.internal.history.Moment;
-import io.consenso.runtime.internal.history.RestorableRange;
-import io.consenso.runtime.internal.history.Verification;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
+import io.consenso.runtime.internal.history.store.Moment;
+import io.consenso.runtime.internal.history.store.RestorableRange;
+import io.consenso.runtime.internal.history.store.Verification;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.archivetrial.Chronicle.State;

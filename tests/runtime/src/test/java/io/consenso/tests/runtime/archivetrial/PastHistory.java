@@ -3,7 +3,7 @@
 package io.consenso.tests.runtime.archivetrial;
 
 import io.consenso.GroupIdentity;
-import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.tests.runtime.archivetrial.Chronicle.State;
 import java.util.List;
 

@@ -10,7 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.WaitingTimer;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.history.Moment;
+import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.SimulatedCluster;

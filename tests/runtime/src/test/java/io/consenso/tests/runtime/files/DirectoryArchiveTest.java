@@ -5,10 +5,10 @@ package io.consenso.tests.runtime.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.history.Archive;
-import io.consenso.runtime.internal.history.ArchivedHistory;
-import io.consenso.runtime.internal.history.RecordedHistory;
-import io.consenso.runtime.internal.history.Verification;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
+import io.consenso.runtime.internal.history.store.RecordedHistory;
+import io.consenso.runtime.internal.history.store.Verification;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.fixtures.MemoryArchiveStore.Call;
 import io.consenso.tests.fixtures.MemoryArchiveStore.Fault;

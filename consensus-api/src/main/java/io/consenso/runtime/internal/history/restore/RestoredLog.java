@@ -1,0 +1,130 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.history.restore;
+
+import io.consenso.ForeignText;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.IdleEngine;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.repair.Takeover;
+import io.consenso.runtime.internal.snapshot.SnapshotDemand;
+import io.consenso.spi.Log;
+import io.consenso.spi.LogView;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+
+/**
+ * Applies the entries that a restore has stored, takes a snapshot, and drops them. The group is formed only then, on what
+ * has become an ordinary restored backup. So no engine and no other member ever sees these entries.
+ *
+ * <p>Only the last step changes the log, so a replica that crashes goes on from its newest snapshot.
+ */
+public final class RestoredLog extends LoopTask {
+    private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.restore.RestoredLog");
+
+    private final SnapshotDemand snapshots;
+    private final Optional<Feed> feed;
+    private final Holds.Hold hold;
+    private final long lastIndex;
+    private boolean isDropping;
+
+    /** Creates the task. The newest snapshot must be restored. */
+    public RestoredLog(ReplicaLoop<?> loop, SnapshotDemand snapshots, Optional<Feed> feed) {
+        super(loop);
+        this.snapshots = snapshots;
+        this.feed = feed;
+        lastIndex = loop.log().tail().lastIndex();
+        hold = loop.holds().create("the end of the restored log", Holds.Scope.SERVING);
+        if (exists(loop.log().stored(), loop.log().tail())) {
+            hold.set(true);
+            loop.log().stored().beginHistoryIfRestored(loop.context(), lastIndex);
+        }
+    }
+
+    private static boolean exists(StoredState state, LogView log) {
+        return state.isRestored() && log.lastIndex() > log.floor().index();
+    }
+
+    /**
+     * Returns the members of a restored log that begins with entry 1, and so has no snapshot to name them. Throws {@link
+     * IllegalArgumentException} if a restore was interrupted.
+     */
+    public static Optional<Membership> members(StoredState state, Log log, PeerId self) {
+        if (RestoreTarget.isIncomplete(log)) {
+            throw new IllegalArgumentException("the archive was not restored completely; restore it again");
+        }
+        return exists(state, log) && log.floor().index() == 0
+                ? Optional.of(Membership.of(List.of(self)))
+                : Optional.empty();
+    }
+
+    /** Returns whether the group must not be formed yet. Any thread. */
+    public boolean isPending() {
+        return hold.isTaken();
+    }
+
+    /** Returns why the replica is not ready, until the log is dropped. Any thread. */
+    public Optional<String> problem() {
+        if (!isPending()) {
+            return Optional.empty();
+        }
+        long applied = loop.apply().appliedIndex();
+        return Optional.of(
+                applied < lastIndex
+                        ? "applies the restored log, at entry " + applied + " of " + lastIndex
+                        : "takes a snapshot of the restored state");
+    }
+
+    @Override
+    protected void onStart() {
+        if (isPending()) {
+            LOG.info(
+                    "{}: applies the restored log up to entry {}",
+                    loop.context().name(),
+                    lastIndex);
+            Membership members = loop.progress().membership();
+            loop.current().suspend(new IdleEngine<>(IdleEngine.progress(Role.FOLLOWER, 0, lastIndex, members)));
+        }
+    }
+
+    @Override
+    protected State state() {
+        return isPending() ? State.BUSY : State.IDLE;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return pollWhile(isPending(), nowNanos);
+    }
+
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        if (!isPending() || !loop.apply().hasFinished(lastIndex)) {
+            return;
+        }
+        if (!isDropping) {
+            snapshots.covering(lastIndex).ifPresentOrElse(snapshot -> drop(snapshot, nowNanos), snapshots::take);
+        } else if (!loop.current().isSuspended()) {
+            feed.ifPresent(events -> events.backupEndsAt(loop.apply().identity(), lastIndex));
+            hold.set(false);
+            loop.apply().proceed();
+            loop.activateAll();
+        }
+    }
+
+    /** {@code Repairs} ends the takeover after its write, and selects the snapshot for the first engine. */
+    private void drop(SnapshotMeta snapshot, long nowNanos) {
+        var change = new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(snapshot.position()));
+        loop.current().suspend(new Takeover<>(loop.log(), change, loop.progress(), nowNanos));
+        isDropping = true;
+    }
+}

@@ -1,0 +1,64 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.outcome.check;
+
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.ProposalBatcher;
+import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.proto.CheckReply;
+import java.util.concurrent.CompletableFuture;
+
+/** Lets a leader log a check of the state, and reports the outcome of this replica. Any thread may call it. */
+public final class CheckRequests extends LoopTask {
+    private final StateCheck check;
+    private volatile boolean isWanted;
+
+    public CheckRequests(ReplicaLoop<?> loop, StateCheck check) {
+        super(loop);
+        this.check = check;
+    }
+
+    /** Logs a check, if this replica leads. Returns the index of the next check that it applies. */
+    public CompletableFuture<Long> begin() {
+        if (!Format.DIGESTS.isPartOf(loop.apply().version())) {
+            throw new IllegalArgumentException("a check needs version 3 of the library on all members");
+        }
+        CompletableFuture<Long> logged = check.next();
+        loop.context().callbacks().failAfter(loop.context().options().requestTimeout(), logged);
+        isWanted = true;
+        announce();
+        return logged;
+    }
+
+    public CheckReply outcome(long index) {
+        if (!loop.setup().kind().hasState()) {
+            return CheckReply.newBuilder().setProblem("it is a witness").build();
+        }
+        boolean hasHalted = loop.end().fault().isPresent();
+        CheckReply outcome = check.outcome(index);
+        return hasHalted && !outcome.hasDigest()
+                ? outcome.toBuilder().setProblem("it has halted").build()
+                : outcome;
+    }
+
+    @Override
+    protected State state() {
+        return isWanted && loop.isLeader() ? State.BUSY : State.IDLE;
+    }
+
+    @Override
+    protected void afterProposals(long nowNanos) {
+        ProposalBatcher batcher = loop.batcher();
+        if (isWanted && loop.mayPropose() && !batcher.isHeld()) {
+            isWanted = false;
+            batcher.proposeTick(true);
+        }
+    }
+
+    @Override
+    protected void onLeader(Progress before, Progress after) {
+        isWanted = false;
+    }
+}
