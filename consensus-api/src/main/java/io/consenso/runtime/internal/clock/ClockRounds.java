@@ -105,7 +105,7 @@ public final class ClockRounds extends LoopTask {
         unchecked = loop.holds().create("a comparison of the clocks", Holds.Scope.PROPOSALS);
         waitNanos = loop.setup().timeoutNanos() / 4;
         answerNanosMax = Math.max(ANSWER_NANOS_MIN, 4 * loop.setup().timeoutNanos());
-        loop.batcher().takeTimeFrom(() -> checkedMillis);
+        loop.batcher().fields().takeTimeFrom(() -> checkedMillis);
     }
 
     public GroupClock clock() {
@@ -142,7 +142,7 @@ public final class ClockRounds extends LoopTask {
             isOpen = false;
         }
         boolean isAlarmDue = alarm != null && alarm.isDue();
-        isAsleep = !loop.clock().isRunning() && !loop.batcher().hasWaiting() && !isAlarmDue;
+        isAsleep = !loop.clock().isRunning() && !loop.entries().hasWaiting() && !isAlarmDue;
         boolean needsTime = isLeaderOrCandidate || (alarm != null && alarm.isOverdue());
         if (needsTime) {
             readClock(nowNanos);

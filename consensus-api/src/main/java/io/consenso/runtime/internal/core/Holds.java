@@ -22,7 +22,7 @@ public final class Holds {
     public enum Scope {
         /** New commands fail at once, instead of waiting. */
         ADMISSION,
-        /** The leader proposes no commands. A feature must ask {@code mayPropose()} before it proposes an entry. */
+        /** The leader proposes no commands. Only entries that complete work or free space pass. */
         PROPOSALS,
         /** The leader begins no entry with commands. Commands that are in an entry already go on. */
         COMMANDS,
@@ -34,7 +34,7 @@ public final class Holds {
         LEASE_READS;
 
         @SuppressWarnings("EnumOrdinal") // the bits are neither stored nor sent
-        private int bit() {
+        public int bit() {
             return 1 << ordinal();
         }
     }
@@ -75,7 +75,11 @@ public final class Holds {
     }
 
     public boolean isHeld(Scope scope) {
-        return (heldScopes & scope.bit()) != 0;
+        return isAnyHeld(scope.bit());
+    }
+
+    public boolean isAnyHeld(int scopeBits) {
+        return (heldScopes & scopeBits) != 0;
     }
 
     private synchronized void update(Hold changed) {

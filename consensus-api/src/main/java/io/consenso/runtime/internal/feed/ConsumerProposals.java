@@ -2,15 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.feed;
 
-import io.consenso.Bytes;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.space.DiskSpace;
-import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.ConsumerChange;
+import io.consenso.runtime.proto.EntryHeader;
 import java.util.List;
 
 /** Lets the named consumers run on the leader, and logs their positions. */
@@ -34,27 +33,18 @@ public final class ConsumerProposals extends LoopTask {
 
     @Override
     protected void afterProposals(long nowNanos) {
-        // An entry would outdate the part of a migration that is being planned.
-        if (!pending.isDue() || loop.batcher().isHeld()) {
+        if (!pending.isDue()) {
             return;
         }
-        if (loop.mayPropose()) {
-            pending.take().forEach(this::propose);
-        } else if (loop.mayAppend() && !space.allowsCommands()) {
-            // A removal frees the events that its consumer holds.
-            pending.takeRemovals().forEach(this::propose);
+        if (loop.entries().mayAppend(EntryKind.CONSUMER_CHANGE)) {
+            pending.take().forEach(changes -> append(EntryKind.CONSUMER_CHANGE, changes));
+        } else if (loop.entries().mayAppend(EntryKind.CONSUMER_REMOVAL) && !space.allowsCommands()) {
+            pending.takeRemovals().forEach(changes -> append(EntryKind.CONSUMER_REMOVAL, changes));
         }
     }
 
-    /**
-     * Proposes the changes together with a seal, because a series of such entries would keep delaying the idle seal.
-     */
-    private void propose(List<ConsumerChange> changes) {
-        ProposalBatcher batcher = loop.batcher();
-        // An entry that is not in the log yet has earlier outcomes.
-        Bytes seal = batcher.isDrained() ? batcher.nextSeal() : Bytes.EMPTY;
-        batcher.propose(EntryCodec.encodeConsumers(
-                loop.setup().style(), batcher.nextSeed(), changes, seal, batcher.nextLeaseStamp()));
+    private void append(EntryKind kind, List<ConsumerChange> changes) {
+        loop.entries().append(kind, EntryHeader.newBuilder().addAllConsumers(changes));
     }
 
     @Override

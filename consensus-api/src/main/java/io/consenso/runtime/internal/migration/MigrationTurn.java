@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.migration;
 
-import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
@@ -10,20 +9,20 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.loop.EntryAppender;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
-import io.consenso.runtime.internal.wire.MigrationCodec;
+import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.MigrationAnswer;
 import io.consenso.runtime.proto.MigrationPart;
 import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -51,7 +50,7 @@ public final class MigrationTurn extends LoopTask {
     private final LogTail tail;
     private final ApplyLane apply;
     private final Migrations migrations;
-    private final ProposalBatcher batcher;
+    private final EntryAppender entries;
     private final Holds.Hold hold;
     private final ApplyLane.Watch watch;
     private final MigrationPace pace = new MigrationPace();
@@ -103,7 +102,7 @@ public final class MigrationTurn extends LoopTask {
         context = loop.context();
         tail = loop.log().tail();
         apply = loop.apply();
-        batcher = loop.batcher();
+        entries = loop.entries();
         hold = loop.holds().create("a part of a migration", Holds.Scope.COMMANDS);
         watch = apply.newWatch(this::announce);
     }
@@ -111,7 +110,7 @@ public final class MigrationTurn extends LoopTask {
     /** Proposes a planned part, and lets commands follow if it is their turn. */
     @Override
     protected void beforeProposals(long nowNanos) {
-        if (!loop.mayPropose() || !apply.hasAppliedInheritedLog()) {
+        if (!entries.mayAppend(EntryKind.MIGRATION) || !apply.hasAppliedInheritedLog()) {
             return;
         }
         if (!migrations.isDue()) {
@@ -136,7 +135,7 @@ public final class MigrationTurn extends LoopTask {
     /** Ends the turn of the commands, and has the next part planned as soon as they are applied. */
     @Override
     protected void afterProposals(long nowNanos) {
-        if (!loop.mayPropose()) {
+        if (!entries.mayAppend(EntryKind.MIGRATION)) {
             return;
         }
         if (stage == Stage.COMMANDS && context.host().nanoTime() >= notBeforeNanos) {
@@ -145,8 +144,8 @@ public final class MigrationTurn extends LoopTask {
         }
         // An entry of this run reaches the log only with the poll, so a part that is planned now would miss it.
         if (stage == Stage.DRAINING
-                && batcher.isDrained()
-                && !batcher.hasOtherProposal()
+                && entries.isDrained()
+                && !entries.hasProposed()
                 && apply.appliedIndex() >= tail.lastIndex()) {
             enter(Stage.PLANNING);
             CompletableFuture<Optional<MigrationPart>> part = new CompletableFuture<>();
@@ -264,9 +263,7 @@ public final class MigrationTurn extends LoopTask {
         failure.ifPresent(part::setProblem);
         partIndex = tail.lastIndex() + 1;
         enter(Stage.PROPOSED);
-        Bytes payload = MigrationCodec.encodeEntry(apply.replication().style(), apply.version(), part.build());
-        // A part has outcomes itself, so a series of parts needs seals.
-        batcher.propose(Bytes.concat(List.of(payload, batcher.nextSeal())));
+        entries.append(EntryKind.MIGRATION, EntryHeader.newBuilder().setMigration(part));
     }
 
     private void fail(Throwable cause) {

@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
@@ -162,7 +163,7 @@ public final class Convergence extends LoopTask {
             differing.forEach(transfer::passOver);
         }
         if (loop.log().tail().lastIndex() < cutIndex) {
-            loop.batcher().proposeEmpty();
+            loop.entries().tryAppend(EntryKind.EMPTY);
         } else if (differing == null || compactTo(cutIndex)) {
             ask();
         }

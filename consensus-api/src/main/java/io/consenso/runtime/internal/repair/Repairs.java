@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
@@ -183,8 +184,9 @@ public final class Repairs<M> extends LoopTask {
     /** Appends the entries that a damaged peer needs. If that is not possible now, the peer asks again. */
     @Override
     protected void afterProposals(long nowNanos) {
-        for (long i = supplier.takeMissingEntries(log.tail().lastIndex()); i > 0 && loop.mayPropose(); i--) {
-            loop.batcher().proposeEmpty();
+        long missing = supplier.takeMissingEntries(log.tail().lastIndex());
+        while (missing > 0 && loop.entries().tryAppend(EntryKind.EMPTY)) {
+            missing--;
         }
     }
 

@@ -87,7 +87,7 @@ final class CommandWaits {
         }
         boolean isWorking = apply.isBusySince(Long.MAX_VALUE);
         boolean hasLongBacklog = progress.commitIndex() - apply.appliedIndex() > USUAL_BACKLOG_ENTRIES
-                && loop.batcher().lastStamp() - apply.logMillis() > LONG_WAIT.toMillis();
+                && loop.batcher().fields().lastStamp() - apply.logMillis() > LONG_WAIT.toMillis();
         return isWorking && (isCommandLate || hasLongBacklog);
     }
 

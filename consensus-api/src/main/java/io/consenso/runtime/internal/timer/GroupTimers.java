@@ -9,11 +9,12 @@ import io.consenso.engine.Progress;
 import io.consenso.internal.codec.DecodingFailures;
 import io.consenso.runtime.internal.clock.ClockRounds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.spi.Host;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +46,10 @@ public final class GroupTimers extends LoopTask {
         alarm = new TimerAlarm(host, clocks.clock(), leaseTime, apply.lane(), () -> announceWith(clocks));
         failures = new TimerFailures(loop.context().name(), apply.lane());
         manifest = TimerManifest.of(loop.context(), apply.replication().state(), timers);
-        stamps = new LeaseStamps(timers, leases, loop.batcher()::nextSeed);
+        stamps = new LeaseStamps(timers, leases, loop.batcher().fields()::nextSeed);
         if (apply.replication().state().feature(EffectSource.class).isPresent()) {
             clocks.setAlarm(alarm);
-            loop.batcher().takeLeaseStampsFrom(stamps::next);
+            loop.batcher().fields().takeLeaseStampsFrom(stamps::next);
         }
     }
 
@@ -127,13 +128,11 @@ public final class GroupTimers extends LoopTask {
 
     @Override
     protected void afterProposals(long nowNanos) {
-        ProposalBatcher batcher = loop.batcher();
         // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.
-        if (loop.mayPropose()
-                && !batcher.isHeld()
+        if (loop.entries().mayAppend(EntryKind.TICK)
                 && apply.appliedIndex() >= loop.log().tail().lastIndex()
                 && (alarm.isDue() || stamps.isAwaited())) {
-            batcher.proposeTick(false);
+            loop.entries().append(EntryKind.TICK, EntryHeader.newBuilder());
         }
     }
 

@@ -12,14 +12,16 @@ import io.consenso.internal.version.VersionCeiling;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.proto.EntryHeader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -141,7 +143,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
         boolean knowsVersion = apply.hasAppliedInheritedLog();
         boolean isUrgent = loop.isLeader() && identity.isUrgent(apply.identity());
         boolean precedesCommands = isUrgent || (loop.isLeader() && lacksFirstVersion());
-        isUpToDate = loop.mayPropose()
+        isUpToDate = loop.entries().mayAppend(EntryKind.VERSION)
                 && knowsVersion
                 && (precedesCommands || initial.isWaiting() || !isChangingMembers.getAsBoolean());
         newHistory.set(precedesCommands && !isUpToDate);
@@ -191,8 +193,9 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
         Version version = raised.orElse(apply.version());
         Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
         if (raised.isPresent() || logged.isPresent()) {
-            ProposalBatcher batcher = loop.batcher();
-            batcher.propose(EntryCodec.encode(loop.setup().style(), version, logged, batcher.stamp()));
+            EntryHeader.Builder fields = EntryHeader.newBuilder().setVersion(EntryCodec.toProto(version));
+            logged.map(IdentityCodec::encode).ifPresent(fields::setIdentity);
+            loop.entries().append(logged.isPresent() ? EntryKind.IDENTITY : EntryKind.VERSION, fields);
         }
     }
 

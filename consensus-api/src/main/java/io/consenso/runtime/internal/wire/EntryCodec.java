@@ -79,35 +79,6 @@ public final class EntryCodec {
         return encode(header, prepared.blocks(), seal);
     }
 
-    /** Encodes an entry that raises the version of the group, sets its identity at this time, or both. */
-    public static Bytes encode(Style style, Version version, Optional<GroupIdentity> identity, long timeMillis) {
-        EntryHeader.Builder header = EntryHeader.newBuilder().setStyle(style).setVersion(toProto(version));
-        identity.ifPresent(id -> header.setIdentity(IdentityCodec.encode(id)).setTimeMillis(timeMillis));
-        return Headers.encode(header.build());
-    }
-
-    /** Encodes an entry without commands, which lets timers fire and may ask for a check of the state. */
-    public static Bytes encodeTick(
-            Style style, long timeMillis, long seed, boolean isCheck, @Nullable LeaseStamp lease) {
-        return Headers.encode(header(lease)
-                .setTimeMillis(timeMillis)
-                .setSeed(seed)
-                .setStyle(style)
-                .setCheck(isCheck)
-                .build());
-    }
-
-    /** Encodes an entry that has only a seal. It has no time, so that it ends no session. */
-    public static Bytes encodeSeal(Style style, long seed, Bytes seal, @Nullable LeaseStamp lease) {
-        return encode(header(lease).setSeed(seed).setStyle(style), List.of(), seal);
-    }
-
-    /** Encodes an entry that changes named consumers. Like a seal, it has no time. */
-    public static Bytes encodeConsumers(
-            Style style, long seed, List<ConsumerChange> changes, Bytes seal, @Nullable LeaseStamp lease) {
-        return encode(header(lease).setSeed(seed).setStyle(style).addAllConsumers(changes), List.of(), seal);
-    }
-
     /** Returns how many bytes of a payload are changes of named consumers. */
     public static int consumerBytes(Bytes payload) throws MalformedFrameException {
         return decode(payload).consumers().stream()
@@ -133,7 +104,7 @@ public final class EntryCodec {
         return new Version(version.getLibrary(), version.getApplication()).union(Version.FIRST);
     }
 
-    private static Bytes encode(EntryHeader.Builder header, List<CommandBlock> blocks, Bytes seal) {
+    public static Bytes encode(EntryHeader.Builder header, List<CommandBlock> blocks, Bytes seal) {
         int payload = seal.length();
         for (CommandBlock block : blocks) {
             header.addBlocks(toProto(block));

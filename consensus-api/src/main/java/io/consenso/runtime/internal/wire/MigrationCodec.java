@@ -5,26 +5,15 @@ package io.consenso.runtime.internal.wire;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.MigrationStatus;
-import io.consenso.Version;
 import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.MigrationPart;
 import io.consenso.runtime.proto.MigrationProgress;
-import io.consenso.runtime.proto.Style;
 import io.consenso.spi.MalformedFrameException;
 import java.util.Optional;
 
 /** Encodes and decodes the parts and the progress of migrations. */
 public final class MigrationCodec {
     private MigrationCodec() {}
-
-    /** Encodes an entry with a part. It repeats the version of the group, so it fires no timers. */
-    public static Bytes encodeEntry(Style style, Version group, MigrationPart part) {
-        return Headers.encode(EntryHeader.newBuilder()
-                .setStyle(style)
-                .setVersion(EntryCodec.toProto(group))
-                .setMigration(part)
-                .build());
-    }
 
     /** Returns the part in the payload of a COMMANDS entry, if it has one. */
     public static Optional<MigrationPart> decodeEntry(Bytes payload) throws MalformedFrameException {

@@ -127,4 +127,8 @@ public final class LogMemory {
         unsynced.close();
         cache.close();
     }
+
+    public LogTail tail() {
+        return tail;
+    }
 }

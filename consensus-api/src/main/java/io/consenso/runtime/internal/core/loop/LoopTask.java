@@ -33,7 +33,7 @@ public abstract class LoopTask {
     protected final ReplicaLoop<?> loop;
 
     /** The place of this task in the sets of {@link LoopTasks}; 0 before the start. */
-    int bit;
+    long bit;
 
     /** What a task needs from the loop. */
     public enum State {

@@ -9,26 +9,26 @@ import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.wire.DigestSample;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which tasks of a replica are active, and calls them in the order of their list. Each set of tasks is an {@code
- * int} with one bit for each task. Loop lane only, unless a method says otherwise.
+ * Knows which tasks of a replica are active, and calls them in the order of their list. Each set of tasks is a {@code
+ * long} with one bit for each task. Loop lane only, unless a method says otherwise.
  */
 final class LoopTasks {
-    private static final AtomicIntegerFieldUpdater<LoopTasks> ANNOUNCED =
-            AtomicIntegerFieldUpdater.newUpdater(LoopTasks.class, "announced");
+    private static final AtomicLongFieldUpdater<LoopTasks> ANNOUNCED =
+            AtomicLongFieldUpdater.newUpdater(LoopTasks.class, "announced");
 
-    static final int ALL = -1;
+    static final long ALL = -1;
 
     private LoopTask[] all = {};
-    private int withEnvelopeFields;
-    private volatile int announced = ALL;
-    private int active;
+    private long withEnvelopeFields;
+    private volatile long announced = ALL;
+    private long active;
 
     /** The active tasks that have not had their step before the proposals yet. They stay active, even if idle. */
-    private int fresh;
+    private long fresh;
 
     private boolean wasBusy;
 
@@ -40,12 +40,12 @@ final class LoopTasks {
     private boolean areDeadlinesStale;
 
     void register(List<LoopTask> tasks) {
-        InvariantViolation.check(tasks.size() < Integer.SIZE, "a replica has too many tasks");
+        InvariantViolation.check(tasks.size() < Long.SIZE, "a replica has too many tasks");
         all = tasks.toArray(LoopTask[]::new);
         wakeAt = new long[all.length];
         dueAt = new long[all.length];
         for (int i = 0; i < all.length; i++) {
-            all[i].bit = 1 << i;
+            all[i].bit = 1L << i;
             withEnvelopeFields |= all[i] instanceof EnvelopeFields ? all[i].bit : 0;
         }
     }
@@ -56,12 +56,12 @@ final class LoopTasks {
     }
 
     /** Makes these tasks active in the next run. Any thread. */
-    void announce(int tasks) {
+    void announce(long tasks) {
         ANNOUNCED.accumulateAndGet(this, tasks, (before, added) -> before | added);
     }
 
-    void activate(int tasks) {
-        active |= tasks & ((1 << all.length) - 1);
+    void activate(long tasks) {
+        active |= tasks & ((1L << all.length) - 1);
         fresh |= tasks;
         areDeadlinesStale = true;
     }
@@ -70,7 +70,7 @@ final class LoopTasks {
     void activateDue(long nowNanos) {
         if (nowNanos >= firstDueAt) {
             for (int i = 0; i < all.length; i++) {
-                activate(nowNanos >= dueAt[i] ? 1 << i : 0);
+                activate(nowNanos >= dueAt[i] ? 1L << i : 0);
             }
         }
         for (int i = nextActive(0); i < all.length; i = nextActive(i + 1)) {
@@ -80,7 +80,7 @@ final class LoopTasks {
 
     /** Reads the set anew for each task, because an earlier task may activate a later one. */
     private int nextActive(int from) {
-        return from + Integer.numberOfTrailingZeros(active >>> from);
+        return from + Long.numberOfTrailingZeros(active >>> from);
     }
 
     void beforeInputs() {
@@ -119,7 +119,7 @@ final class LoopTasks {
 
     int flagsFor(PeerId to) {
         int flags = 0;
-        for (int left = active & withEnvelopeFields; left != 0; left &= left - 1) {
+        for (long left = active & withEnvelopeFields; left != 0; left &= left - 1) {
             flags |= firstOf(left).flagsFor(to);
         }
         return flags;
@@ -128,20 +128,20 @@ final class LoopTasks {
     @Nullable
     DigestSample digestFor(PeerId to) {
         DigestSample sample = null;
-        for (int left = active & withEnvelopeFields; left != 0 && sample == null; left &= left - 1) {
+        for (long left = active & withEnvelopeFields; left != 0 && sample == null; left &= left - 1) {
             sample = firstOf(left).digestFor(to);
         }
         return sample;
     }
 
     void onDigest(PeerId from, DigestSample sample) {
-        for (int left = withEnvelopeFields; left != 0; left &= left - 1) {
+        for (long left = withEnvelopeFields; left != 0; left &= left - 1) {
             firstOf(left).onDigest(from, sample);
         }
     }
 
-    private EnvelopeFields firstOf(int tasks) {
-        return (EnvelopeFields) all[Integer.numberOfTrailingZeros(tasks)];
+    private EnvelopeFields firstOf(long tasks) {
+        return (EnvelopeFields) all[Long.numberOfTrailingZeros(tasks)];
     }
 
     /** Returns whether a task keeps the replica awake now. */
@@ -187,7 +187,7 @@ final class LoopTasks {
         firstWakeAt = LoopTask.NEVER;
         firstDueAt = LoopTask.NEVER;
         for (int i = 0; i < all.length; i++) {
-            if ((active & (1 << i)) == 0) {
+            if ((active & (1L << i)) == 0) {
                 firstWakeAt = Math.min(firstWakeAt, wakeAt[i]);
                 firstDueAt = Math.min(firstDueAt, dueAt[i]);
             }
@@ -196,7 +196,7 @@ final class LoopTasks {
 
     /** Throws if an idle task has work or an earlier deadline, and no run will find out. */
     void audit(long nowNanos) {
-        int known = active | announced;
+        long known = active | announced;
         for (int i = 0; i < all.length; i++) {
             LoopTask task = all[i];
             if ((known & task.bit) == 0 && (task.state() != LoopTask.State.IDLE || task.wakeAt(nowNanos) < wakeAt[i])) {

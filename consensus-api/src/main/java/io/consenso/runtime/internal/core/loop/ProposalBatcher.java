@@ -4,7 +4,9 @@ package io.consenso.runtime.internal.core.loop;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.engine.Engine;
+import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.Progress;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.runtime.internal.core.Holds;
@@ -12,6 +14,7 @@ import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.EntryMaker;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.LogMemory;
+import io.consenso.runtime.internal.core.log.LogTail;
 import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.OwnSession;
@@ -20,7 +23,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Work;
-import io.consenso.runtime.proto.LeaseStamp;
+import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
@@ -30,9 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * <p>New commands wait while the {@link Pipeline} is full, or while {@code unsyncedBytesMax} bytes wait
  * for the leader's disk.
  */
-public final class ProposalBatcher {
+public final class ProposalBatcher implements EntryAppender {
     /** The loop checks the memory and the disk again before it proposes more. */
     private static final int ENTRIES_PER_RUN_MAX = 2;
 
@@ -69,7 +69,8 @@ public final class ProposalBatcher {
     private final OwnSession own;
     private final EntryMaker entries;
     private final EntryMaker.Queue queue = this::collect;
-    private final RandomGenerator random;
+    private final EntryFields fields;
+    private final LogTail tail;
 
     private final ArrayDeque<CommandBlock> forwarded = new ArrayDeque<>();
     private final MemoryBudget.Account memberMemory;
@@ -98,14 +99,8 @@ public final class ProposalBatcher {
     /** Null until the replica begins to close. */
     private volatile @Nullable CompletableFuture<Boolean> flushed;
 
-    private long lastMillis;
     private long nextProposal = 1;
     private boolean hasOtherProposal;
-
-    // The fields of an entry that features provide.
-    private LongSupplier time;
-    private Supplier<Bytes> seals = () -> Bytes.EMPTY;
-    private Supplier<@Nullable LeaseStamp> leases = () -> null;
 
     ProposalBatcher(
             ReplicaContext context,
@@ -133,8 +128,8 @@ public final class ProposalBatcher {
         entries = apply.replication()
                 .newEntryMaker((atIndex, work, whenExecuted) ->
                         apply.execute(atIndex, work, prepared -> lane.submit(() -> whenExecuted.accept(prepared))));
-        random = context.host().random();
-        time = context.node().host()::wallMillis;
+        fields = new EntryFields(context);
+        tail = memory.tail();
         memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }
 
@@ -258,69 +253,68 @@ public final class ProposalBatcher {
         if (memory.reserveOrWait(Math.min(bytes, newEntries * context.options().batchBytesMax()))) {
             propose(engine, commitIndex, room);
         } else if (memory.mustProbe(context.node().log().isWritingSince(nowNanos - setup.timeoutNanos()))) {
-            proposeEmpty();
+            tryAppend(EntryKind.EMPTY);
         }
     }
 
-    /** Returns whether the waiting commands are held back. A feature should then log nothing that can wait, either. */
-    public boolean isHeld() {
+    private boolean isHeld() {
         return holds.isHeld(Holds.Scope.COMMANDS);
     }
 
-    /** Returns whether all entries that were begun are in the log. */
+    /** A leader that hands over keeps commands waiting. */
+    private boolean takesEntries() {
+        Progress progress = current.progress();
+        return progress.role() == Role.LEADER
+                && progress.successor().isEmpty()
+                && !tail.isFullWith(0)
+                && !context.space().isFull();
+    }
+
+    boolean mayProposeCommands() {
+        return takesEntries() && !holds.isHeld(Holds.Scope.PROPOSALS);
+    }
+
+    @Override
+    public boolean mayAppend(EntryKind kind) {
+        return !holds.isAnyHeld(kind.stoppedBy) && takesEntries();
+    }
+
+    @Override
+    public void append(EntryKind kind, EntryHeader.Builder header) {
+        // An entry that is not in the log yet has earlier outcomes.
+        boolean isSealed = kind.fields.contains(EntryKind.Field.SEAL) && isDrained();
+        append(kind, header, isSealed ? fields.nextSeal() : Bytes.EMPTY);
+    }
+
+    private void append(EntryKind kind, EntryHeader.Builder header, Bytes seal) {
+        InvariantViolation.check(!holds.isAnyHeld(kind.stoppedBy), "a feature has appended an entry despite a hold");
+        fields.addTo(header.setStyle(setup.style()), kind, apply.version());
+        hasOtherProposal = true;
+        current.get().propose(List.of(proposal(EntryCodec.encode(header, List.of(), seal))));
+    }
+
+    @Override
+    public void appendSeal(EntryKind kind, Bytes seal) {
+        append(kind, EntryHeader.newBuilder(), seal);
+    }
+
+    @Override
     public boolean isDrained() {
         return entries.isFree() && unaccepted.isEmpty();
     }
 
-    /** Returns whether this run has proposed commands. They are in the log only after its poll. */
+    @Override
     public boolean hasProposed() {
-        return isProposed;
+        return isProposed || hasOtherProposal;
     }
 
+    @Override
     public boolean hasUncommitted() {
         return !pipeline.isEmpty();
     }
 
-    /** Returns whether this run has proposed an entry without commands. It is in the log only after the poll. */
-    public boolean hasOtherProposal() {
-        return hasOtherProposal;
-    }
-
-    /** Proposes an entry without effect. */
-    public void proposeEmpty() {
-        propose(EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
-    }
-
-    /** Proposes an entry without commands that has the time, and perhaps asks for a check of the state. */
-    public void proposeTick(boolean checksState) {
-        propose(EntryCodec.encodeTick(setup.style(), stamp(), nextSeed(), checksState, nextLeaseStamp()));
-    }
-
-    /** Sets the source of the time in the entries. The default is the wall clock. */
-    public void takeTimeFrom(LongSupplier millis) {
-        time = millis;
-    }
-
-    /** Sets the source of the seal that ends each entry with commands. */
-    public void takeSealsFrom(Supplier<Bytes> source) {
-        seals = source;
-    }
-
-    public void takeLeaseStampsFrom(Supplier<@Nullable LeaseStamp> source) {
-        leases = source;
-    }
-
-    /** Returns the seal for an entry that the caller proposes now; it may be empty. */
-    public Bytes nextSeal() {
-        return seals.get();
-    }
-
-    public @Nullable LeaseStamp nextLeaseStamp() {
-        return leases.get();
-    }
-
-    public long nextSeed() {
-        return random.nextLong();
+    public EntryFields fields() {
+        return fields;
     }
 
     private void propose(Engine<?> engine, long commitIndex, int room) throws MalformedFrameException {
@@ -342,18 +336,6 @@ public final class ProposalBatcher {
             isProposed = true;
             engine.propose(unaccepted.size() == 1 ? List.of(unaccepted.get(0)) : List.copyOf(unaccepted));
         }
-    }
-
-    /** Proposes an entry with this payload before all waiting commands. It is not repeated if the engine refuses it. */
-    public void propose(Bytes payload) {
-        hasOtherProposal = true;
-        current.get().propose(List.of(proposal(payload)));
-    }
-
-    /** Returns the time for an entry of this run. */
-    public long stamp() {
-        lastMillis = Math.max(lastMillis, time.getAsLong());
-        return lastMillis;
     }
 
     private Engine.Proposal proposal(Bytes payload) {
@@ -394,7 +376,7 @@ public final class ProposalBatcher {
         entries.reset();
     }
 
-    /** Returns whether commands wait for an entry. */
+    @Override
     public boolean hasWaiting() {
         return hasForwarded() || proposals.hasUnsent();
     }
@@ -402,11 +384,6 @@ public final class ProposalBatcher {
     /** Returns whether commands of other members or of remote clients wait for an entry. Any thread, as a hint. */
     public boolean hasForwarded() {
         return memberBytes + clients.bytes() > 0;
-    }
-
-    /** Returns the last result of {@link #stamp}. Any thread, as a hint. */
-    public long lastStamp() {
-        return lastMillis;
     }
 
     private Optional<Work> collect(List<CommandBlock> first) throws MalformedFrameException {
@@ -435,9 +412,7 @@ public final class ProposalBatcher {
         int before = blocks.size();
         addOthers(blocks, bytesMax - bytes, now);
         areOthersDisplaced = !areOthersDisplaced && blocks.size() == before && readyBytes(false, now) > 0;
-        return blocks.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Work(stamp(), nextSeed(), blocks, nextSeal(), nextLeaseStamp()));
+        return blocks.isEmpty() ? Optional.empty() : Optional.of(fields.workOf(blocks));
     }
 
     private void addOthers(List<CommandBlock> blocks, int bytesMax, long nowNanos) throws MalformedFrameException {

@@ -184,7 +184,7 @@ public final class ReplicaLoop<M> {
     private void submitCommands(long now) throws MalformedFrameException {
         Progress progress = current.progress();
         batcher.shed(progress.leader(), now);
-        if (mayPropose()) {
+        if (batcher.mayProposeCommands()) {
             batcher.proposeCommands(current.get(), progress.commitIndex(), now);
         } else if (progress.role() != Role.LEADER && !end.isStopping()) {
             // A replica that stops could not receive the answers.
@@ -214,7 +214,7 @@ public final class ReplicaLoop<M> {
         requests.commitTime().afterPoll(tail.lastIndex(), progress.commitIndex(), now);
         if (isLeader()
                 && batcher.afterPoll(ready.persist().entries(), progress, tail.lastIndex(), now)
-                && mayPropose()
+                && batcher.mayProposeCommands()
                 && !memory.isWaiting()) {
             lane.wake(Place.HERE);
         }
@@ -345,18 +345,8 @@ public final class ReplicaLoop<M> {
         return current.progress().role() == Role.LEADER;
     }
 
-    /** Returns whether this replica leads and its log takes entries. A leader that hands over keeps commands waiting. */
-    public boolean mayAppend() {
-        Progress progress = current.progress();
-        return progress.role() == Role.LEADER
-                && progress.successor().isEmpty()
-                && !tail.isFullWith(0)
-                && !reserve.isFull();
-    }
-
-    /** Returns whether this replica may append, and no feature holds proposals back. */
-    public boolean mayPropose() {
-        return mayAppend() && !holds.isHeld(Holds.Scope.PROPOSALS);
+    public EntryAppender entries() {
+        return batcher;
     }
 
     /** Returns whether this replica has no work, and its whole log is committed. */

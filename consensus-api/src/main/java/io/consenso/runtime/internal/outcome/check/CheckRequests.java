@@ -3,11 +3,12 @@
 package io.consenso.runtime.internal.outcome.check;
 
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.CheckReply;
+import io.consenso.runtime.proto.EntryHeader;
 import java.util.concurrent.CompletableFuture;
 
 /** Lets a leader log a check of the state, and reports the outcome of this replica. Any thread may call it. */
@@ -50,10 +51,9 @@ public final class CheckRequests extends LoopTask {
 
     @Override
     protected void afterProposals(long nowNanos) {
-        ProposalBatcher batcher = loop.batcher();
-        if (isWanted && loop.mayPropose() && !batcher.isHeld()) {
+        if (isWanted && loop.entries().mayAppend(EntryKind.TICK)) {
             isWanted = false;
-            batcher.proposeTick(true);
+            loop.entries().append(EntryKind.TICK, EntryHeader.newBuilder().setCheck(true));
         }
     }
 

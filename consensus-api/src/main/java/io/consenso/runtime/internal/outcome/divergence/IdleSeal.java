@@ -6,10 +6,10 @@ import io.consenso.Bytes;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.loop.EntryAppender;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ProposalBatcher;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 
@@ -20,8 +20,9 @@ public final class IdleSeal extends LoopTask {
 
     private final LogTail tail;
     private final ApplyLane apply;
-    private final ProposalBatcher batcher;
+    private final EntryAppender entries;
     private final Seals seals;
+    private final EntryKind kind;
 
     /** Whether replies wait for the seals. Each run then tries, and the apply lane starts one after each outcome. */
     private final boolean isAwaited;
@@ -36,14 +37,10 @@ public final class IdleSeal extends LoopTask {
         this.seals = seals;
         tail = loop.log().tail();
         apply = loop.apply();
-        batcher = loop.batcher();
+        entries = loop.entries();
         isAwaited = loop.context().options().replyAfterSeal();
-        batcher.takeSealsFrom(() -> seals.take(apply.appliedIndex()));
-    }
-
-    /** A seal uses the reserve of the disks only if commands in progress need it to complete. */
-    private boolean maySeal() {
-        return isAwaited ? loop.mayAppend() : loop.mayPropose();
+        kind = isAwaited ? EntryKind.AWAITED_SEAL : EntryKind.SEAL;
+        loop.batcher().fields().takeSealsFrom(() -> seals.take(apply.appliedIndex()));
     }
 
     /** A replica that is about to stop does not wait. */
@@ -52,11 +49,9 @@ public final class IdleSeal extends LoopTask {
         boolean isStopping = loop.end().isStopping();
         // An entry that is not in the log yet takes the outcomes along.
         if (dueAtNanos != NEVER
-                && (isStopping || nowNanos >= dueAtNanos || (isAwaited && batcher.isDrained()))
-                && maySeal()) {
-            // An entry would outdate the part of a migration that is being planned.
-            boolean isDone = !batcher.isHeld()
-                    && !batcher.hasProposed()
+                && (isStopping || nowNanos >= dueAtNanos || (isAwaited && entries.isDrained()))
+                && entries.mayAppend(kind)) {
+            boolean isDone = !entries.hasProposed()
                     && apply.hasFinished(tail.lastIndex())
                     && seals.maySeal(apply.appliedIndex())
                     && !proposeRest();
@@ -68,15 +63,14 @@ public final class IdleSeal extends LoopTask {
     private boolean proposeRest() {
         Bytes seal = seals.takeRest(apply.appliedIndex(), isAwaited);
         if (!seal.isEmpty()) {
-            batcher.propose(
-                    EntryCodec.encodeSeal(loop.setup().style(), batcher.nextSeed(), seal, batcher.nextLeaseStamp()));
+            entries.appendSeal(kind, seal);
         }
         return !seal.isEmpty();
     }
 
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
-        if (!maySeal() || !Format.SEALS.isPartOf(apply.version())) {
+        if (!entries.mayAppend(kind) || !Format.SEALS.isPartOf(apply.version())) {
             lastIndex = -1;
             dueAtNanos = NEVER;
         } else if (lastIndex != tail.lastIndex()) {
@@ -96,7 +90,7 @@ public final class IdleSeal extends LoopTask {
     /** No seal can follow an uncommitted entry, and its commit runs the loop anyway. */
     @Override
     protected long wakeAt(long nowNanos) {
-        return batcher.hasUncommitted() ? NEVER : dueAtNanos;
+        return entries.hasUncommitted() ? NEVER : dueAtNanos;
     }
 
     @Override

@@ -9,9 +9,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.MigrationStatus;
 import io.consenso.Version;
+import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.MigrationPart;
 import io.consenso.runtime.proto.MigrationProgress;
-import io.consenso.runtime.proto.Style;
 import io.consenso.spi.MalformedFrameException;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,10 @@ class MigrationCodecProperties {
                 .setRows(3)
                 .setRowsLeft(1_000)
                 .build();
-        Bytes entry = MigrationCodec.encodeEntry(Style.ACTIVE, new Version(4, 2), part);
+        Bytes entry = Headers.encode(EntryHeader.newBuilder()
+                .setVersion(EntryCodec.toProto(new Version(4, 2)))
+                .setMigration(part)
+                .build());
         checkBytes(random, List.of(entry.toArray()), MalformedFrameException.class, bytes -> {
             EntryCodec.decode(Bytes.wrap(bytes));
             MigrationCodec.decodeEntry(Bytes.wrap(bytes));
