@@ -55,9 +55,9 @@ class PackageLineTest {
     private static final List<String> CORE = inRuntime("wire node core core.log core.request core.apply core.loop");
 
     private static final List<String> FEATURES = inRuntime(
-            "bootstrap space leadership quiescence health version membership"
-                    + " clock outcome.divergence outcome.finality files history.store feed timer history.scan effects"
-                    + " outcome.check migration snapshot history.archive repair history.restore history.commandlog remote");
+            "files snapshot bootstrap space leadership quiescence health version membership"
+                    + " clock outcome.divergence outcome.finality history.store feed timer history.scan effects"
+                    + " outcome.check migration history.archive repair history.restore history.commandlog remote");
 
     private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica history.replay"))
             .flatMap(List::stream)

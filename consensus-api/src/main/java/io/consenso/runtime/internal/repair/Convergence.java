@@ -13,7 +13,10 @@ import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
 import io.consenso.runtime.internal.outcome.divergence.RunningDigest;
+import io.consenso.runtime.internal.snapshot.Compaction;
+import io.consenso.runtime.internal.snapshot.CompactionReason;
 import io.consenso.runtime.internal.snapshot.SnapshotDemand;
+import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
@@ -53,6 +56,7 @@ public final class Convergence extends LoopTask {
     private final DigestComparison digests;
     private final RunningDigest digest;
     private final SnapshotDemand demand;
+    private final Compaction compaction;
     private final StateReplacement replacement;
     private final LeadershipTransfer transfer;
     private final boolean acceptsDifferences;
@@ -78,13 +82,14 @@ public final class Convergence extends LoopTask {
     public Convergence(
             ReplicaLoop<?> loop,
             DigestComparison digests,
-            SnapshotDemand demand,
+            Snapshots snapshots,
             Repairs<?> repairs,
             LeadershipTransfer transfer) {
         super(loop);
         this.transfer = transfer;
         this.digests = digests;
-        this.demand = demand;
+        demand = snapshots.demand();
+        compaction = snapshots.compaction();
         digest = digests.outcomes().digest();
         replacement = repairs.replacement();
         acceptsDifferences = !loop.context().options().haltOnDivergence().orElse(true);
@@ -219,11 +224,10 @@ public final class Convergence extends LoopTask {
     private void warnIfLate(List<PeerId> awaited, long nowNanos) {
         if (nowNanos >= warnAtNanos) {
             warnAtNanos = nowNanos + WARN_NANOS;
-            LOG.warn(
-                    "{}: version {} waits until {} have stored a snapshot of the leader's state; see their health",
-                    loop.context().name(),
-                    target,
-                    awaited);
+            String condition = compaction.isDeferred(CompactionReason.NEW_VERSION)
+                    ? "the archive has the commands of the old version; see the advice of this replica"
+                    : awaited + " have stored a snapshot of the leader's state; see their health";
+            LOG.warn("{}: version {} waits until {}", loop.context().name(), target, condition);
         }
     }
 
@@ -234,7 +238,7 @@ public final class Convergence extends LoopTask {
     /** Returns whether the log is compacted up to this applied entry, and asks for that if it is not. */
     private boolean compactTo(long index) {
         if (!isCompactedTo(index) && !demand.isUrgent()) {
-            demand.storageAsks();
+            demand.replaceLog(CompactionReason.NEW_VERSION);
         }
         return isCompactedTo(index);
     }

@@ -95,8 +95,7 @@ final class Features {
         try {
             migrations = new Migrations(context, loop.apply(), outcomes, effects.ofCommands());
             snapshots = new Snapshots(loop, store, digests, check, effects.feed());
-            var oldest = new OldestVersion(
-                    loop, migrations::inEffect, () -> store.latest().map(SnapshotStore.Stored::meta));
+            var oldest = new OldestVersion(loop, migrations::inEffect, snapshots.compaction());
             initialVersion = new InitialVersion(
                     loop,
                     migrations::inEffect,
@@ -140,7 +139,7 @@ final class Features {
 
     private List<LoopTask> tasks(VersionAgreement versions, OldestVersion oldest, Pacing pacing) {
         var migrationCheck = new MemberCheck(loop, migrations);
-        Convergence convergence = new Convergence(loop, digests, snapshots.demand(), repairs, transfer);
+        Convergence convergence = new Convergence(loop, digests, snapshots, repairs, transfer);
         versions.prepareWith(convergence::prepare);
         return List.of(
                 restoredLog,

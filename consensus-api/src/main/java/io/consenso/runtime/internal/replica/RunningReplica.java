@@ -41,6 +41,7 @@ import io.consenso.runtime.internal.membership.LongIds;
 import io.consenso.runtime.internal.membership.StorageReplacement;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.runtime.internal.snapshot.CompactionReason;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -476,7 +477,7 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public void snapshotNeeded() {
-        parts.snapshots.demand().storageAsks();
+        parts.snapshots.demand().replaceLog(CompactionReason.STORAGE_NEEDS_IT);
     }
 
     public void compactionAdvised(Storage.CompactionAdvice advice) {

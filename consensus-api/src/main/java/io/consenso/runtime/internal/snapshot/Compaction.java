@@ -20,13 +20,17 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.LogView;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.Storage.CompactionAdvice;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts the log after a snapshot, and later if the leader or the storage gives a reason. Loop lane only, unless a method
- * says otherwise.
+ * Decides which entries the engine may drop: after a snapshot, and later for a {@link CompactionReason}. Loop lane only,
+ * unless a method says otherwise.
  *
  * <p>A long log stays only for a member that lacks it, and only the leader knows of such a member. Any other replica may
  * lead when the member returns. So it keeps the long log until the leader has answered, or else until its next snapshot.
@@ -34,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries that the storage would soon have to copy go without that question, also from the trailing log. The log that
  * stays is longer than the snapshot, so a member that lacks more catches up sooner with the snapshot anyway.
  */
-final class Compaction {
+public final class Compaction {
+    private final Supplier<Engine<?>> engine;
     private final ReplicaContext context;
     private final LogView log;
     private final Snapshots snapshots;
@@ -44,14 +49,14 @@ final class Compaction {
     private final LongSupplier commitIndex;
     private @Nullable Taken asked;
 
-    /** The entries after this one stay for the archive. It is the maximum if there is none. */
+    /** The last entry that the archive has. It is the maximum if there is no archive. */
     private volatile long archivedIndex = Long.MAX_VALUE;
 
     /** The entries up to this one exceed the limit of the archive's backlog, and go anyway. */
     private long backlogFrom;
 
-    /** The entries up to this one stay only for the archive, or 0. */
-    private long deferredTo;
+    /** The entries up to these stay only for the archive. */
+    private final Map<CompactionReason, Long> deferred = new EnumMap<>(CompactionReason.class);
 
     /** A snapshot that this replica has taken, with the arguments for its retention that were known then. */
     record Taken(SnapshotMeta meta, LogRetention kept, long bytesMax, long servedIndex, long backlogFrom) {
@@ -63,6 +68,7 @@ final class Compaction {
     Compaction(ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard) {
         this.snapshots = snapshots;
         this.guard = guard;
+        engine = loop::engine;
         context = loop.context();
         log = loop.log().tail();
         apply = loop.apply();
@@ -83,30 +89,39 @@ final class Compaction {
     }
 
     /** Keeps the entries after this one for the archive, and drops those that have only waited for it. */
-    void archived(Engine<?> engine, long index) {
+    public void archived(long index) {
         archivedIndex = index;
-        if (waitsForArchive()) {
-            long wanted = deferredTo;
-            deferredTo = 0;
-            compactLater(engine, wanted);
+        for (CompactionReason reason : CompactionReason.values()) {
+            Long wanted = deferred.remove(reason);
+            if (wanted != null && wanted > log.floor().index()) {
+                compactTo(wanted, reason);
+            }
         }
     }
 
-    boolean waitsForArchive() {
-        return deferredTo > log.floor().index();
+    /** Returns whether some entries stay only because the archive may lack them. */
+    public boolean waitsForArchive() {
+        return !deferred.isEmpty() && Collections.max(deferred.values()) > log.floor().index();
     }
 
-    private void compact(Engine<?> engine, SnapshotMeta meta, long wanted) {
-        long allowed = Math.max(archivedIndex, backlogFrom);
+    /** Returns whether a compaction for this reason continues when the archive has more entries. */
+    public boolean isDeferred(CompactionReason reason) {
+        return deferred.getOrDefault(reason, 0L) > log.floor().index();
+    }
+
+    private void compact(SnapshotMeta meta, long wanted, CompactionReason reason) {
+        // The peer that writes the archive next compares the last archived entry with its own, if it still has that.
+        long archived = reason.waitsForPeers ? archivedIndex - 1 : archivedIndex;
+        long allowed = reason.waitsForArchive ? Math.max(archived, backlogFrom) : wanted;
         if (wanted > allowed) {
-            deferredTo = Math.max(deferredTo, wanted);
+            deferred.merge(reason, wanted, Math::max);
         }
-        engine.snapshotTaken(meta, Math.min(wanted, allowed));
+        engine.get().snapshotTaken(meta, Math.min(wanted, allowed));
     }
 
-    void snapshotTaken(Engine<?> engine, Progress progress, Taken taken) {
+    void onTaken(Progress progress, Taken taken) {
         boolean mayAsk = progress.role() != Role.LEADER && Format.LOG_NEEDS.isPartOf(apply.version());
-        long index = taken.compactTo(mayAsk ? 0 : engine.replicatedIndex());
+        long index = taken.compactTo(mayAsk ? 0 : engine.get().replicatedIndex());
         asked = null;
         if (mayAsk && index < taken.compactTo(Long.MAX_VALUE)) {
             asked = taken;
@@ -116,50 +131,50 @@ final class Compaction {
         }
         backlogFrom = taken.backlogFrom();
         // The advice for an early snapshot may be minutes old.
-        compact(engine, taken.meta(), taken.kept().isEarly() ? Math.min(index, unneeded(engine)) : index);
+        compact(taken.meta(), taken.kept().isEarly() ? Math.min(index, unneeded()) : index, CompactionReason.ROUTINE);
     }
 
     /** Handles a question or an answer. */
-    void receive(Engine<?> engine, Progress progress, PeerId from, LogNeed need) {
+    void receive(Progress progress, PeerId from, LogNeed need) {
         Taken taken = asked;
         if (!need.hasReplicatedIndex()) {
             if (progress.role() == Role.LEADER) {
-                send(from, need.toBuilder().setReplicatedIndex(engine.replicatedIndex()));
+                send(from, need.toBuilder().setReplicatedIndex(engine.get().replicatedIndex()));
             }
         } else if (taken != null && taken.meta().index() == need.getSnapshotIndex()) {
             asked = null;
-            compactLater(engine, taken.compactTo(need.getReplicatedIndex()));
+            compactTo(taken.compactTo(need.getReplicatedIndex()), CompactionReason.ROUTINE);
         }
     }
 
     /** Drops the advised entries, if necessary after a snapshot that is not due yet. */
-    void onAdvice(Engine<?> engine, CompactionAdvice advice) {
+    void onAdvice(CompactionAdvice advice) {
         Optional<Stored> newest = snapshots.store().latest();
         if (newest.map(Stored::length).orElse(0L) > advice.snapshotBytesMax()) {
             return;
         }
         long index = advice.index();
-        compactLater(engine, index);
+        compactTo(index, CompactionReason.ROUTINE);
         boolean isCovered =
                 newest.filter(stored -> stored.meta().index() >= index).isPresent();
-        if (!isCovered && SnapshotPolicy.paysEarly(index, unneeded(engine), reached(), log.lastIndex())) {
+        if (!isCovered && SnapshotPolicy.paysEarly(index, unneeded(), reached(), log.lastIndex())) {
             snapshots.takeEarly(index);
         }
     }
 
-    /** Drops unneeded entries up to this one. The snapshot may have been damaged or replaced since it was taken. */
-    private void compactLater(Engine<?> engine, long index) {
-        long compactTo = Math.min(index, unneeded(engine));
+    /** Drops the entries up to this one, as far as the reason allows and an intact, installed snapshot contains them. */
+    public void compactTo(long index, CompactionReason reason) {
+        long wanted = reason.waitsForPeers ? Math.min(index, unneeded()) : index;
         snapshots
                 .store()
                 .latest()
                 .map(Stored::meta)
                 .filter(meta -> meta.index() <= reached())
-                .ifPresent(meta -> compact(engine, meta, Math.min(compactTo, meta.index())));
+                .ifPresent(meta -> compact(meta, Math.min(wanted, meta.index()), reason));
     }
 
-    private long unneeded(Engine<?> engine) {
-        return LogRetention.unneeded(guard.isUndisputed(), snapshots.server().servedIndex(0), engine.replicatedIndex());
+    private long unneeded() {
+        return LogRetention.unneeded(guard.isUndisputed(), snapshots.server().servedIndex(0), engine.get().replicatedIndex());
     }
 
     /** A fetched snapshot after this index is not restored and installed yet. */

@@ -7,16 +7,16 @@ import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.spi.Host;
-import io.consenso.spi.LogView;
 import io.consenso.spi.SnapshotStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Takes the snapshots that are needed before they are due, one at a time. If the storage needs one, the whole log up to
- * it is removed, even if a peer would still need it. Loop lane only, unless a method says otherwise.
+ * Takes the snapshots that are needed before they are due, one at a time. A snapshot that has a {@link
+ * CompactionReason} replaces the whole log up to it. Loop lane only, unless a method says otherwise.
  */
 public final class SnapshotDemand extends LoopTask {
     private static final long FAILURE_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -24,30 +24,32 @@ public final class SnapshotDemand extends LoopTask {
     private final Host host;
     private final ApplyLane apply;
     private final SnapshotStore store;
-    private final LogView log;
+    private final Compaction compaction;
     private final Consumer<CompletableFuture<SnapshotMeta>> checkpoint;
 
-    private volatile boolean isAsked;
+    // The strongest reasons of the new requests, and of those in progress. ROUTINE means that there is none.
+    private final AtomicReference<CompactionReason> asked = new AtomicReference<>(CompactionReason.ROUTINE);
+    private CompactionReason reason = CompactionReason.ROUTINE;
 
-    /** The log up to this index must be replaced by a snapshot; 0 if the storage waits for nothing. */
+    /** The log up to this index must be replaced by a snapshot; 0 if no request is in progress. */
     private volatile long replacedTo;
 
     private volatile boolean isTaking;
     private volatile long pausedUntilNanos = Long.MIN_VALUE;
 
-    SnapshotDemand(ReplicaLoop<?> loop, SnapshotStore store, Consumer<CompletableFuture<SnapshotMeta>> checkpoint) {
+    SnapshotDemand(ReplicaLoop<?> loop, SnapshotStore store, Compaction compaction, Consumer<CompletableFuture<SnapshotMeta>> checkpoint) {
         super(loop);
         this.store = store;
+        this.compaction = compaction;
         this.checkpoint = checkpoint;
         host = loop.context().host();
         apply = loop.apply();
-        log = loop.log().tail();
-        loop.frames().compactWith(this::storageAsks);
+        loop.frames().compactWith(() -> replaceLog(CompactionReason.FRAME_TOO_LONG));
     }
 
-    /** Records that the storage needs a snapshot in place of the log. Any thread. */
-    public void storageAsks() {
-        isAsked = true;
+    /** Asks for a snapshot in place of the applied log. Any thread. */
+    public void replaceLog(CompactionReason why) {
+        asked.accumulateAndGet(why, CompactionReason::orStronger);
         announceApart();
     }
 
@@ -59,16 +61,19 @@ public final class SnapshotDemand extends LoopTask {
     /** The end of the snapshot wakes the loop. */
     @Override
     protected State state() {
-        return isAsked || isUrgent() ? State.WATCHING : State.IDLE;
+        return asked.get() != CompactionReason.ROUTINE || isUrgent() ? State.WATCHING : State.IDLE;
     }
 
-    /** Takes the snapshot that the storage needs, or lets the engine compact the log if it is there. */
+    /** Takes the requested snapshot, or compacts the log if it is there. */
     @Override
     protected void beforeProposals(long nowNanos) {
-        if (isAsked && replacedTo == 0) {
+        CompactionReason next = asked.getAndSet(CompactionReason.ROUTINE);
+        if (isUrgent()) {
+            reason = reason.orStronger(next);
+        } else if (next != CompactionReason.ROUTINE && !compaction.isDeferred(next)) {
+            reason = next;
             replacedTo = apply.appliedIndex();
         }
-        isAsked = false;
         if (replacedTo == 0) {
             return;
         }
@@ -77,10 +82,7 @@ public final class SnapshotDemand extends LoopTask {
             return;
         }
         replacedTo = 0;
-        // A fetched snapshot may not be restored and installed yet.
-        long reached = Math.min(loop.current().handedToApply(), apply.appliedIndex());
-        covering.filter(meta -> log.floor().index() < meta.index() && meta.index() <= reached)
-                .ifPresent(meta -> loop.engine().snapshotTaken(meta, meta.index()));
+        covering.ifPresent(meta -> compaction.compactTo(meta.index(), reason));
     }
 
     /** Returns the newest snapshot if it is intact and contains the entry at this index. */

@@ -87,7 +87,6 @@ final class SnapshotExchange extends LoopTask {
             case SNAPSHOT_CHUNK -> onChunk(from, Headers.parse(content, SnapshotChunk.parser()));
             default ->
                 compaction.receive(
-                        loop.engine(),
                         loop.progress(),
                         from,
                         Headers.parse(content, LogNeed.parser()).header());

@@ -86,7 +86,7 @@ public final class Snapshots {
         capture = new StateCapture(loop, this, digests.outcomes(), check, feed);
         installation = new Installation(loop, store, capture, check);
         compaction = new Compaction(loop, this, guard);
-        demand = new SnapshotDemand(loop, store, this::request);
+        demand = new SnapshotDemand(loop, store, compaction, this::request);
         exchange = new SnapshotExchange(loop, this, compaction, digests);
     }
 
@@ -108,6 +108,10 @@ public final class Snapshots {
 
     public StatePart capture() {
         return capture;
+    }
+
+    public Compaction compaction() {
+        return compaction;
     }
 
     public SnapshotDemand demand() {
@@ -215,18 +219,8 @@ public final class Snapshots {
     /** Drops the entries that the storage advises to drop, as far as {@link LogRetention} allows. */
     public void compactionAdvised(Storage.CompactionAdvice advice) {
         if (LogRetention.acceptsAdvice(context.options(), context.implied().hasDefaultTrailing())) {
-            exchange.submit(() -> compaction.onAdvice(loop.engine(), advice));
+            exchange.submit(() -> compaction.onAdvice(advice));
         }
-    }
-
-    /** Keeps the log after this entry for the archive, within the limit of its backlog. Loop lane, or before the start. */
-    public void setArchivedIndex(long index) {
-        compaction.archived(loop.engine(), index);
-    }
-
-    /** Returns whether some entries stay only because the archive may lack them. Loop lane. */
-    public boolean waitsForArchive() {
-        return compaction.waitsForArchive();
     }
 
     /** Writes a captured state, and then lets the engine compact the log. */
@@ -247,7 +241,7 @@ public final class Snapshots {
 
     private void onWritten(SnapshotMeta meta, LogRetention kept) {
         Compaction.Taken taken = compaction.describe(meta, kept);
-        exchange.submit(() -> compaction.snapshotTaken(loop.engine(), loop.progress(), taken));
+        exchange.submit(() -> compaction.onTaken(loop.progress(), taken));
         context.callbacks().tell(listener -> listener.onSnapshot(meta, false));
     }
 

@@ -3,15 +3,15 @@
 package io.consenso.runtime.internal.version;
 
 import io.consenso.ConsensusException;
-import io.consenso.SnapshotMeta;
 import io.consenso.Version;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.snapshot.Compaction;
+import io.consenso.runtime.internal.snapshot.CompactionReason;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -24,14 +24,14 @@ import java.util.function.Supplier;
 public final class OldestVersion extends LoopTask implements StatePart {
     private final int oldest;
     private final Supplier<Version> inEffect;
-    private final Supplier<Optional<SnapshotMeta>> newestSnapshot;
+    private final Compaction compaction;
     private volatile boolean isRestored;
 
     public OldestVersion(
-            ReplicaLoop<?> loop, Supplier<Version> inEffect, Supplier<Optional<SnapshotMeta>> newestSnapshot) {
+            ReplicaLoop<?> loop, Supplier<Version> inEffect, Compaction compaction) {
         super(loop);
         this.inEffect = inEffect;
-        this.newestSnapshot = newestSnapshot;
+        this.compaction = compaction;
         oldest = loop.setup().kind().hasState() ? loop.context().options().oldestVersion() : 1;
     }
 
@@ -104,12 +104,7 @@ public final class OldestVersion extends LoopTask implements StatePart {
     @Override
     protected void beforeProposals(long nowNanos) {
         if (mayKeepOldLog()) {
-            // A fetched snapshot may not be restored and installed yet.
-            long reached = Math.min(loop.current().handedToApply(), loop.apply().appliedIndex());
-            newestSnapshot
-                    .get()
-                    .filter(meta -> meta.index() <= reached)
-                    .ifPresent(meta -> loop.engine().snapshotTaken(meta, 1));
+            compaction.compactTo(1, CompactionReason.OLD_COMMANDS);
         }
     }
 }

@@ -90,7 +90,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         floorAtStart = loop.log().tail().floor().index();
         schedule = new LogSchedule(context.options().archiveInterval(), host.nanoTime());
         health = new ArchiveHealth(context);
-        snapshots.setArchivedIndex(0);
+        snapshots.compaction().archived(0);
         shared = context.node().archives().acquire(context.options());
         logJob = new Job(this, host, shared.logs, Duration.ofSeconds(4), this::failed);
         snapshotJob = new Job(this, host, shared.snapshots, Duration.ofSeconds(16), this::failed);
@@ -122,7 +122,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     }
 
     private long roundAt() {
-        return logJob.beginsAt(schedule.dueAt(logBytes - logBytesAtRound >= batchBytes, snapshots.waitsForArchive()));
+        return logJob.beginsAt(schedule.dueAt(logBytes - logBytesAtRound >= batchBytes, snapshots.compaction().waitsForArchive()));
     }
 
     @Override
@@ -203,8 +203,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private void onRound(Copiers known, LogCopier.Result result) {
         long now = host.nanoTime();
         copied = result;
-        // The last archived entry stays, so that the next writer can compare it.
-        snapshots.setArchivedIndex(result.end().index() - 1);
+        snapshots.compaction().archived(result.end().index());
         if (schedule.reached(result.end().index(), now)
                 && loop.progress().leader().isPresent()) {
             String text = "copies entries that the leader has not archived. If this goes on, give all members the same"

@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that faults of the members put nothing wrong into the archive, and that nothing piles up. */
 class ArchiveFaultsTest extends ArchivingTest {
@@ -221,6 +223,57 @@ class ArchiveFaultsTest extends ArchivingTest {
         run(20_000);
         assertThat(metric(only, Metric.ARCHIVE_GAPS)).isOne();
         assertThat(assertComplete(only)).isPositive();
+    }
+
+    /** Restarts all members with version 2, which accepts other outcomes. Returns the leader. */
+    private PeerId rollOut() {
+        cluster.options(options.haltOnDivergence(false).version(2).build());
+        cluster.peers().forEach(cluster::crash);
+        cluster.peers().forEach(this::restart);
+        return cluster.awaitLeader(SOON);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void aRolloutThatAcceptsOtherOutcomesLeavesNoGap(int commands) throws IOException {
+        startArchived();
+        PeerId leader = rollOut();
+        for (int i = 0; i < commands; i++) {
+            propose(leader, "meanwhile");
+            run(50);
+        }
+        run(10_000);
+        assertThat(cluster.status(leader).version().application()).isEqualTo(2);
+        assertThat(assertComplete(leader)).isZero();
+    }
+
+    @Test
+    void aRolloutWaitsForAnArchiveThatFails() throws IOException {
+        startArchived();
+        store.setFailing(true);
+        PeerId leader = rollOut();
+        propose(leader, "not archived");
+        run(45_000);
+        assertThat(cluster.status(leader).version().application()).isOne();
+        assertThat(warnings.take()).anyMatch(line -> line.contains("version 2 waits until the archive has"));
+        store.setFailing(false);
+        run(30_000);
+        assertThat(cluster.status(leader).version().application()).isEqualTo(2);
+        assertThat(assertComplete(leader)).isZero();
+    }
+
+    @Test
+    void aRolloutStopsWaitingAtTheLimitOfTheBacklog() {
+        options.archiveBacklogBytesMax(2_000);
+        startArchived();
+        store.setFailing(true);
+        PeerId leader = rollOut();
+        run(10_000);
+        assertThat(cluster.status(leader).version().application()).isOne();
+        writeAndCompact(leader);
+        run(10_000);
+        assertThat(cluster.status(leader).version().application()).isEqualTo(2);
+        assertThat(advice(leader)).contains("may get a gap");
     }
 
     @Test
