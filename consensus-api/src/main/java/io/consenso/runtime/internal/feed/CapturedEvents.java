@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.feed;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.consenso.runtime.internal.feed.EventFile.Chunk;
+import io.consenso.runtime.internal.files.CapturedDirectory.HeaderWriter;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import java.io.IOException;
@@ -12,8 +13,8 @@ import java.io.OutputStream;
 import java.util.List;
 
 /** The spilled events that belong into a snapshot. Keeps their files until it is closed, which must happen once. */
-public final class CapturedEvents implements AutoCloseable {
-    public static final CapturedEvents NONE = new CapturedEvents(List.of());
+final class CapturedEvents implements HeaderWriter {
+    static final CapturedEvents NONE = new CapturedEvents(List.of());
 
     private final List<Chunk> chunks;
 
@@ -29,6 +30,7 @@ public final class CapturedEvents implements AutoCloseable {
     }
 
     /** Writes a delimited header as if its feed began with these events. Reads one chunk at a time. */
+    @Override
     public void writeHeader(SnapshotHeader header, OutputStream out) throws IOException {
         if (chunks.isEmpty()) {
             header.writeDelimitedTo(out);

@@ -9,6 +9,7 @@ import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.memory.SharedBytes;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.FeedBudget;
+import io.consenso.runtime.internal.snapshot.HeaderReader;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.Host;
@@ -31,7 +32,7 @@ import org.slf4j.Logger;
  * <p>The feeds of a node share its heap. That decides only where events are: those without room go to the disk of the
  * state earlier, or are spilled to an {@link Overflow}.
  */
-final class EventStore {
+final class EventStore implements HeaderReader.Events {
     private static final Logger LOG = ForeignText.logger(Feed.class);
 
     /** With a disk, the heap only serves the readers that keep up. */
@@ -407,7 +408,8 @@ final class EventStore {
         return stored;
     }
 
-    CapturedEvents captureSpilled() {
+    @Override
+    public CapturedEvents captureSpilled() {
         Overflow older = spilled();
         return older == null ? CapturedEvents.NONE : older.capture(heapBytesMax - kept.bytes());
     }
@@ -431,8 +433,8 @@ final class EventStore {
         }
     }
 
-    /** Adds a segment that the restored header has left out. */
-    void restoreSegment(SnapshotHeader header, int number, Bytes events) {
+    @Override
+    public void restoreSegment(SnapshotHeader header, int number, Bytes events) {
         synchronized (this) {
             kept.restoreSegment(header, number, events);
         }
@@ -440,7 +442,8 @@ final class EventStore {
         dropSpilled(Long.MAX_VALUE);
     }
 
-    void completeRestore() {
+    @Override
+    public void completeRestore() {
         evict();
         retention.restored(disk == null ? 0 : disk.bytes());
     }

@@ -10,6 +10,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.snapshot.HeaderReader;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.Host;
@@ -190,9 +191,9 @@ public final class Feed {
         return stored.build();
     }
 
-    /** Returns the events that precede those of {@link #capture} in a snapshot. Apply lane. */
-    public CapturedEvents captureSpilled() {
-        return store.captureSpilled();
+    /** Returns what stores and restores the events that precede those of {@link #capture} in a snapshot. */
+    public HeaderReader.Events snapshotEvents() {
+        return store;
     }
 
     /**

@@ -33,8 +33,12 @@ public final class CapturedDirectory implements ReplicatedState.Snapshot {
     private @Nullable DiskState source;
 
     /** Writes a delimited header. */
-    public interface HeaderWriter {
-        void write(SnapshotHeader header, OutputStream out) throws IOException;
+    public interface HeaderWriter extends AutoCloseable {
+        void writeHeader(SnapshotHeader header, OutputStream out) throws IOException;
+
+        /** Releases what this writer adds to the header. */
+        @Override
+        default void close() {}
     }
 
     CapturedDirectory(DirectoryStore store, LiveLinks live) {
@@ -103,7 +107,7 @@ public final class CapturedDirectory implements ReplicatedState.Snapshot {
         }
         list = FileList.checked(listed);
         store.commit(meta, list, out -> {
-            writer.write(DirectoryHeader.marked(header), out);
+            writer.writeHeader(DirectoryHeader.marked(header), out);
             writeTo(out);
             live.requireIntact();
         });

@@ -10,7 +10,6 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
@@ -44,7 +43,7 @@ public final class Compaction {
     private final LogView log;
     private final Snapshots snapshots;
     private final ApplyLane apply;
-    private final DivergenceGuard guard;
+    private final StateTrust trust;
     private final Sender sender;
     private final LongSupplier commitIndex;
     private @Nullable Taken asked;
@@ -65,9 +64,9 @@ public final class Compaction {
         }
     }
 
-    Compaction(ReplicaLoop<?> loop, Snapshots snapshots, DivergenceGuard guard) {
+    Compaction(ReplicaLoop<?> loop, Snapshots snapshots, StateTrust trust) {
         this.snapshots = snapshots;
-        this.guard = guard;
+        this.trust = trust;
         engine = loop::engine;
         context = loop.context();
         log = loop.log().tail();
@@ -174,7 +173,7 @@ public final class Compaction {
     }
 
     private long unneeded() {
-        return LogRetention.unneeded(guard.isUndisputed(), snapshots.server().servedIndex(0), engine.get().replicatedIndex());
+        return LogRetention.unneeded(trust.mayShareState(), snapshots.server().servedIndex(0), engine.get().replicatedIndex());
     }
 
     /** A fetched snapshot after this index is not restored and installed yet. */

@@ -11,7 +11,6 @@ import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.outcome.check.StateCheck;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
@@ -28,12 +27,12 @@ final class Installation {
     private final ApplyLane apply;
     private final IntactSnapshots store;
     private final StateCapture capture;
-    private final StateCheck check;
+    private final OtherCapture check;
 
     /** Taken while a snapshot waits until the views are released. No entry and no query may begin meanwhile. */
     private final Holds.Hold waiting;
 
-    Installation(ReplicaLoop<?> loop, IntactSnapshots store, StateCapture capture, StateCheck check) {
+    Installation(ReplicaLoop<?> loop, IntactSnapshots store, StateCapture capture, OtherCapture check) {
         this.store = store;
         this.capture = capture;
         this.check = check;

@@ -9,7 +9,6 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.Inbox;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogNeed;
@@ -24,18 +23,18 @@ import java.util.function.Consumer;
 final class SnapshotExchange extends LoopTask {
     private final Snapshots snapshots;
     private final Compaction compaction;
-    private final DigestComparison digests;
+    private final StateTrust trust;
     private final Inbox inbox;
     private Snapshots.Receiver<SnapshotNeed> repairNeeds = (from, need) -> {};
     private Snapshots.Receiver<SnapshotChunk> repairAnswers = (from, answer) -> {};
     private Optional<Progress.Fetch> requested = Optional.empty();
     private Consumer<Progress.Fetch> requestFailed = fetch -> {};
 
-    SnapshotExchange(ReplicaLoop<?> loop, Snapshots snapshots, Compaction compaction, DigestComparison digests) {
+    SnapshotExchange(ReplicaLoop<?> loop, Snapshots snapshots, Compaction compaction, StateTrust trust) {
         super(loop);
         this.snapshots = snapshots;
         this.compaction = compaction;
-        this.digests = digests;
+        this.trust = trust;
         inbox = loop.lane().inbox();
     }
 
@@ -95,7 +94,8 @@ final class SnapshotExchange extends LoopTask {
 
     /** A request with a need belongs to a repair. */
     private void onRequest(PeerId from, SnapshotRequest request) throws MalformedFrameException {
-        if (!digests.mayGiveSnapshot(from)) {
+        // A witness copies no state.
+        if (!trust.mayShareState() && !loop.progress().membership().isWitness(from)) {
             return;
         }
         if (request.hasNeed()) {

@@ -5,8 +5,8 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
-import io.consenso.runtime.internal.feed.CapturedEvents;
 import io.consenso.runtime.internal.files.CapturedDirectory;
+import io.consenso.runtime.internal.files.CapturedDirectory.HeaderWriter;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -43,7 +43,7 @@ public final class SnapshotWriter {
     private volatile boolean isAbandoned;
 
     /** What a snapshot contains besides the state machine. */
-    record Header(SnapshotHeader fields, CapturedEvents events) {}
+    record Header(SnapshotHeader fields, HeaderWriter writer) {}
 
     SnapshotWriter(ReplicaContext context, IntactSnapshots store, Host.Lane lane, BooleanSupplier mayReplace) {
         this.mayReplace = mayReplace;
@@ -99,7 +99,7 @@ public final class SnapshotWriter {
                 Throwable failure = isAbandoned || isEmpty ? ReplicaContext.closedFault() : t;
                 checkpoints.forEach(future -> callbacks.fail(future, failure));
             } finally {
-                header.events().close();
+                header.writer().close();
                 release(state);
                 store.tidyLater(lane);
                 onFinished.accept(durable);
@@ -136,13 +136,13 @@ public final class SnapshotWriter {
         if (state instanceof CapturedDirectory directory) {
             boolean isNeeded = isNewest(meta);
             if (isNeeded) {
-                directory.commit(meta, header.fields(), header.events()::writeHeader, this::requireWanted);
+                directory.commit(meta, header.fields(), header.writer(), this::requireWanted);
             }
             return isNeeded;
         }
         try (SnapshotStore.Writing writing = store.create(meta)) {
             OutputStream out = new BufferedOutputStream(whileWanted(writing.out()), BUFFER_BYTES);
-            header.events().writeHeader(header.fields(), out);
+            header.writer().writeHeader(header.fields(), out);
             SnapshotCodec.writeState(header.fields(), state, out);
             out.flush();
             // A PrintStream, for example, hides the exception of a write.

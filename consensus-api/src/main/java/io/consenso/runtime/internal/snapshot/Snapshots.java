@@ -12,13 +12,9 @@ import io.consenso.runtime.internal.core.log.LogTail;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.files.FileCheck;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.outcome.check.StateCheck;
-import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
-import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotNeed;
@@ -65,9 +61,9 @@ public final class Snapshots {
     public Snapshots(
             ReplicaLoop<?> loop,
             IntactSnapshots store,
-            DigestComparison digests,
-            StateCheck check,
-            Optional<Feed> feed) {
+            StateTrust trust,
+            OtherCapture check,
+            Optional<HeaderReader.Events> events) {
         this.loop = loop;
         this.store = store;
         context = loop.context();
@@ -75,19 +71,18 @@ public final class Snapshots {
         Host host = context.host();
         Host.Lane writing = host.lane(context.name() + "-snapshot");
         Host.Lane transferring = host.lane(context.name() + "-transfer");
-        DivergenceGuard guard = digests.outcomes().guard();
         Sender sender = loop.frames()::sendToAnyStorage;
-        writer = new SnapshotWriter(context, store, writing, guard::mayTakeSnapshot);
+        writer = new SnapshotWriter(context, store, writing, trust::mayTakeSnapshot);
         server = new SnapshotServer(context, store, transferring, sender, loop.end()::progress, this::checkpoint);
         transfer = new SnapshotTransfer(loop, store, writing, transferring, this::onFetched, this::onFetchFailed);
         fileCheck = store.directories()
                 .map(directories -> new FileCheck(
                         directories, host, transferring, this::checkpoint, cause -> stateDamaged.accept(cause)));
-        capture = new StateCapture(loop, this, digests.outcomes(), check, feed);
+        capture = new StateCapture(loop, this, trust, check, events);
         installation = new Installation(loop, store, capture, check);
-        compaction = new Compaction(loop, this, guard);
+        compaction = new Compaction(loop, this, trust);
         demand = new SnapshotDemand(loop, store, compaction, this::request);
-        exchange = new SnapshotExchange(loop, this, compaction, digests);
+        exchange = new SnapshotExchange(loop, this, compaction, trust);
     }
 
     public IntactSnapshots store() {

@@ -13,16 +13,12 @@ import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
-import io.consenso.runtime.internal.feed.CapturedEvents;
-import io.consenso.runtime.internal.feed.Feed;
-import io.consenso.runtime.internal.feed.FeedHeader;
+import io.consenso.runtime.internal.files.CapturedDirectory.HeaderWriter;
 import io.consenso.runtime.internal.files.DirectoryHeader;
 import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.outcome.check.StateCheck;
-import io.consenso.runtime.internal.outcome.divergence.Outcomes;
 import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Decision;
 import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Extent;
 import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Fact;
@@ -71,9 +67,9 @@ final class StateCapture implements StatePart {
     private final ApplyLane apply;
     private final ApplyLane.Watch watch;
     private final CurrentEngine<?> current;
-    private final Outcomes outcomes;
-    private final StateCheck check;
-    private final Optional<Feed> feed;
+    private final StateTrust trust;
+    private final OtherCapture check;
+    private final Optional<HeaderReader.Events> events;
     private final SnapshotHistory history;
     private final boolean hasFounders;
     private final Snapshots snapshots;
@@ -96,12 +92,12 @@ final class StateCapture implements StatePart {
     private long lateIndex;
 
     /** A captured state that waits for the seal of its entry. Once written, it would end the way back to a former build. */
-    private record Unwritten(long index, ReplicatedState.Snapshot state, CapturedEvents events, Runnable write) {}
+    private record Unwritten(long index, ReplicatedState.Snapshot state, HeaderWriter header, Runnable write) {}
 
-    StateCapture(ReplicaLoop<?> loop, Snapshots snapshots, Outcomes outcomes, StateCheck check, Optional<Feed> feed) {
-        this.feed = feed;
+    StateCapture(ReplicaLoop<?> loop, Snapshots snapshots, StateTrust trust, OtherCapture check, Optional<HeaderReader.Events> events) {
+        this.events = events;
         this.snapshots = snapshots;
-        this.outcomes = outcomes;
+        this.trust = trust;
         this.check = check;
         context = loop.context();
         host = context.node().host();
@@ -186,15 +182,15 @@ final class StateCapture implements StatePart {
             case OVERDUE -> history.isOverdue(bytes);
             case IN_PROGRESS -> history.isInProgress();
             case STATE_UNAVAILABLE -> index == 0 || check.holdsSnapshot() || hasEnded();
-            case SUSPECT -> outcomes.isSuspect(index, apply.commitIndex());
-            case UNCONFIRMED -> outcomes.isUnconfirmed();
-            case SEAL_LATE -> lateIndex > 0 && outcomes.awaitsSeal(lateIndex);
+            case SUSPECT -> trust.isSuspect(index, apply.commitIndex());
+            case UNCONFIRMED -> trust.isUnconfirmed();
+            case SEAL_LATE -> lateIndex > 0 && trust.awaitsSeal(lateIndex);
             case PEER_CATCHES_UP -> snapshots.server().isServing();
             case PEER_FETCHES -> snapshots.server().isFetched();
             case STORAGE_WAITS -> snapshots.demand().isUrgent();
             case UNCHANGED -> apply.changes() <= storedChanges;
             case LARGE -> history.isLarge();
-            case UNREADABLE_LOG -> outcomes.hasUnreadableLog();
+            case UNREADABLE_LOG -> trust.hasUnreadableLog();
         };
     }
 
@@ -315,9 +311,9 @@ final class StateCapture implements StatePart {
         }
         SnapshotMeta meta = new SnapshotMeta(applied.index(), applied.epoch(), members());
         var header =
-                new SnapshotWriter.Header(fields, feed.map(Feed::captureSpilled).orElse(CapturedEvents.NONE));
+                new SnapshotWriter.Header(fields, events.map(HeaderReader.Events::captureSpilled).orElse(SnapshotHeader::writeDelimitedTo));
         unwritten = new Unwritten(
-                applied.index(), state, header.events(), () -> snapshots.write(meta, kept, header, state, waiting));
+                applied.index(), state, header.writer(), () -> snapshots.write(meta, kept, header, state, waiting));
         write(waitsForSeal);
         if (unwritten != null) {
             long index = applied.index();
@@ -347,7 +343,7 @@ final class StateCapture implements StatePart {
 
     private void write(boolean waitsForSeal) {
         Unwritten next = unwritten;
-        if (next != null && !(waitsForSeal && outcomes.awaitsSeal(next.index()))) {
+        if (next != null && !(waitsForSeal && trust.awaitsSeal(next.index()))) {
             unwritten = null;
             next.write().run();
         }
@@ -358,7 +354,7 @@ final class StateCapture implements StatePart {
         Unwritten dropped = unwritten;
         if (dropped != null) {
             unwritten = null;
-            dropped.events().close();
+            dropped.header().close();
             history.failed(host.nanoTime());
             try {
                 dropped.state().release();
@@ -381,16 +377,19 @@ final class StateCapture implements StatePart {
     }
 
     void load(SnapshotStore.Stored snapshot) throws IOException {
-        try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES);
-                FeedHeader read = new FeedHeader(in, store, snapshot)) {
+        try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)) {
+            HeaderReader read = new HeaderReader(in, snapshot);
             SnapshotHeader header = read.header();
-            if (header.hasDirectory()) {
-                restoreDirectory(snapshot, DirectoryHeader.unmarked(header));
-            } else {
-                restoreStream(snapshot, header, in);
-            }
-            if (feed.isPresent()) {
-                read.complete(feed.get());
+            // Opened now, because damage must be found before the state changes.
+            try (InputStream again = read.needsSecondPass() ? store.open(snapshot) : InputStream.nullInputStream()) {
+                if (header.hasDirectory()) {
+                    restoreDirectory(snapshot, DirectoryHeader.unmarked(header));
+                } else {
+                    restoreStream(snapshot, header, in);
+                }
+                if (events.isPresent()) {
+                    read.complete(events.get(), again);
+                }
             }
             history.restored(new Extent(snapshot.meta().index(), header.getLogBytes()), host.nanoTime());
             history.setLength(snapshot.length(), store.linkedBytes(snapshot));

@@ -3,11 +3,11 @@
 package io.consenso.runtime.internal.history.archive;
 
 import io.consenso.ForeignText;
-import io.consenso.runtime.internal.feed.FeedHeader;
 import io.consenso.runtime.internal.history.store.HistoryWriter;
 import io.consenso.runtime.internal.history.store.LogCoverage;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.snapshot.HeaderReader;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.spi.SnapshotStore.Stored;
 import java.io.BufferedInputStream;
@@ -81,9 +81,8 @@ final class SnapshotCopier {
     }
 
     static LogPoint pointOf(IntactSnapshots store, Stored snapshot) throws IOException {
-        try (InputStream in = new BufferedInputStream(store.open(snapshot));
-                FeedHeader read = new FeedHeader(in, store, snapshot)) {
-            return new LogPoint(snapshot.meta().index(), read.header().getTimeMillis());
+        try (InputStream in = new BufferedInputStream(store.open(snapshot))) {
+            return new LogPoint(snapshot.meta().index(), new HeaderReader(in, snapshot).header().getTimeMillis());
         }
     }
 

@@ -16,6 +16,7 @@ import io.consenso.runtime.internal.effects.CommandEffects;
 import io.consenso.runtime.internal.effects.StateEffects;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
+import io.consenso.runtime.internal.snapshot.OtherCapture;
 import io.consenso.runtime.internal.wire.CheckProblems;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
@@ -44,7 +45,7 @@ import org.slf4j.Logger;
  * Digests the whole state at the entry of a check. The apply lane only takes a view or a snapshot, and another lane reads
  * it. Only the newest check runs. Apply lane only, unless a method says otherwise.
  */
-public final class StateCheck implements StatePart {
+public final class StateCheck implements StatePart, OtherCapture {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.StateCheck");
     private static final int SHOWN_BYTES = 16;
 
@@ -88,11 +89,7 @@ public final class StateCheck implements StatePart {
         });
     }
 
-    /**
-     * Coordinates checks with the writer of snapshots, because a state machine need not support two snapshots at once.
-     *
-     * @param afterRelease runs when a check has released its snapshot
-     */
+    @Override
     public void takeTurnsWith(BooleanSupplier isOtherCapturing, Runnable afterRelease) {
         otherCapture = isOtherCapturing;
         released = afterRelease;
@@ -135,7 +132,7 @@ public final class StateCheck implements StatePart {
         return reply.build();
     }
 
-    /** Returns whether a check reads a snapshot. A state machine need not support two at a time. */
+    @Override
     public boolean holdsSnapshot() {
         return holdsSnapshot;
     }
@@ -196,7 +193,7 @@ public final class StateCheck implements StatePart {
         task.release();
     }
 
-    /** Ends the running check soon. Any thread. */
+    @Override
     public void cancel() {
         wanted = 0;
     }

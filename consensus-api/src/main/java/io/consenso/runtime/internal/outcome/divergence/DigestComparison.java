@@ -139,11 +139,6 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
         }
     }
 
-    /** Returns whether this peer may copy the state. A witness copies none. */
-    public boolean mayGiveSnapshot(PeerId to) {
-        return outcomes.guard().isUndisputed() || loop.progress().membership().isWitness(to);
-    }
-
     /** Returns whether this replica has applied all that was committed before its start, and is in no dispute. */
     public boolean isSound() {
         DivergenceGuard guard = outcomes.guard();

@@ -21,6 +21,7 @@ import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard.Tolerance;
+import io.consenso.runtime.internal.snapshot.StateTrust;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.SnapshotHeader;
@@ -35,7 +36,7 @@ import org.slf4j.Logger;
  * Takes the outcomes of the applied entries to the running digest and the seals, as the version of the group demands. Apply
  * lane only, except the methods that return its parts.
  */
-public final class Outcomes implements StatePart {
+public final class Outcomes implements StatePart, StateTrust {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.digest.Outcomes");
 
     private final ReplicaContext context;
@@ -170,7 +171,7 @@ public final class Outcomes implements StatePart {
         }
     }
 
-    /** Returns whether a command from before the start could not be decoded. The former build may have applied it. */
+    @Override
     public boolean hasUnreadableLog() {
         return hasUnreadableLog;
     }
@@ -276,13 +277,14 @@ public final class Outcomes implements StatePart {
         return guard.mayServe() && !preview.refutes(appliedIndex);
     }
 
-    /** Returns whether the state at this index may be wrong. A replay ends only with the seal of its last outcome. */
+    /** A replay ends only with the seal of its last outcome. */
+    @Override
     public boolean isSuspect(long index, long commitIndex) {
         boolean isReplaying = hasSeals && index < Math.min(commitIndex, replay.lastIndex());
         return isReplaying || !mayShow(index) || !guard.mayTakeSnapshot();
     }
 
-    /** Returns whether replicas differ or replayed outcomes have no seal, so that this build may have to go back. */
+    @Override
     public boolean isUnconfirmed() {
         return !guard.isUndisputed() || seals.hasUnsealedReplay();
     }
@@ -299,7 +301,17 @@ public final class Outcomes implements StatePart {
                 };
     }
 
-    /** Returns whether a seal may still refute the state that the replica had at this index. */
+    @Override
+    public boolean mayTakeSnapshot() {
+        return guard.mayTakeSnapshot();
+    }
+
+    @Override
+    public boolean mayShareState() {
+        return guard.isUndisputed();
+    }
+
+    @Override
     public boolean awaitsSeal(long index) {
         return guard.tolerance() != Tolerance.ALL && seals.hasUnsealedUpTo(index);
     }

@@ -1,41 +1,50 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.feed;
+package io.consenso.runtime.internal.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
 import io.consenso.Bytes;
+import io.consenso.runtime.internal.files.CapturedDirectory.HeaderWriter;
 import io.consenso.runtime.internal.files.DirectoryHeader;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.SnapshotStore;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the header of a snapshot without holding its events, because many groups may restore at the same time. The
  * events of a long header reach the feed in a second pass, one segment at a time.
  */
-public final class FeedHeader implements Closeable {
+public final class HeaderReader {
     private static final int SHORT_BYTES_MAX = 512 << 10;
     private static final int FEED_TAG = (SnapshotHeader.FEED_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int SEGMENT_TAG =
             (StoredFeed.SEGMENTS_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private final SnapshotHeader header;
-    private @Nullable InputStream secondPass;
     private int segments;
+
+    /** Keeps the events of a header, which may not fit into the heap. Apply lane only. */
+    public interface Events {
+        /** Returns a writer that adds the events which the captured header lacks. */
+        HeaderWriter captureSpilled();
+
+        /** Adds a segment that the restored header has left out. */
+        void restoreSegment(SnapshotHeader header, int number, Bytes events);
+
+        void completeRestore();
+    }
 
     private interface Field {
         void read(CodedInputStream in, int tag) throws IOException;
     }
 
-    /** Reads exactly the header from the content of a snapshot in this store. */
-    public FeedHeader(InputStream content, SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
+    /** Reads exactly the header from the content of a snapshot. */
+    public HeaderReader(InputStream content, SnapshotStore.Stored snapshot) throws IOException {
         int first = content.read();
         if (first < 0) {
             throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
@@ -43,10 +52,6 @@ public final class FeedHeader implements Closeable {
         int length = CodedInputStream.readRawVarint32(first, content);
         CodedInputStream coded = CodedInputStream.newInstance(DirectoryHeader.firstBytes(content, length));
         header = length <= SHORT_BYTES_MAX ? SnapshotHeader.parseFrom(coded) : withoutEvents(coded);
-        if (segments > 0) {
-            // Now, because damage must be found before the state changes.
-            secondPass = store.open(snapshot);
-        }
     }
 
     private SnapshotHeader withoutEvents(CodedInputStream coded) throws IOException {
@@ -87,10 +92,14 @@ public final class FeedHeader implements Closeable {
         return header;
     }
 
-    /** Completes a feed that has restored the {@link #header}. Call it when the state machine is restored. */
-    public void complete(Feed feed) throws IOException {
-        EventStore store = feed.store();
-        if (secondPass != null) {
+    /** Returns whether {@link #complete} reads the content again. */
+    boolean needsSecondPass() {
+        return segments > 0;
+    }
+
+    /** Completes a store that has restored the {@link #header}. Call it when the state machine is restored. */
+    void complete(Events store, InputStream secondPass) throws IOException {
+        if (needsSecondPass()) {
             segments = 0;
             CodedInputStream coded = CodedInputStream.newInstance(secondPass);
             coded.pushLimit(coded.readRawVarint32());
@@ -103,12 +112,5 @@ public final class FeedHeader implements Closeable {
             });
         }
         store.completeRestore();
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (secondPass != null) {
-            secondPass.close();
-        }
     }
 }
