@@ -167,7 +167,7 @@ public final class StateFiles {
     }
 
     /** Deletes a file, or a directory with its content, if it exists. Follows no link. */
-    static void delete(Path path) throws IOException {
+    public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             retain(path, Set.of());
         }

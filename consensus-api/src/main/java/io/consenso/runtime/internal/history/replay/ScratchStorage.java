@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.history.replay;
 
 import io.consenso.Bytes;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.files.StateFiles;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.StateDisk;
@@ -15,10 +16,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
@@ -128,12 +127,6 @@ final class ScratchStorage implements Storage, SnapshotStore, StateDisk {
 
     @Override
     public void close() throws IOException {
-        if (Files.exists(directory)) {
-            try (Stream<Path> paths = Files.walk(directory)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        }
+        StateFiles.delete(directory);
     }
 }
