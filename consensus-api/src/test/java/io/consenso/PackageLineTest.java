@@ -54,8 +54,8 @@ class PackageLineTest {
     /** The core, and what it is built on. */
     private static final List<String> CORE = inRuntime("wire node core core.log core.request core.apply core.loop");
 
-    private static final List<String> FEATURES = inRuntime(
-            "files snapshot bootstrap space leadership quiescence health version membership"
+    private static final List<String> FEATURES =
+            inRuntime("files snapshot bootstrap space leadership quiescence health version membership"
                     + " clock outcome.divergence outcome.finality history.store feed timer history.scan effects"
                     + " outcome.check migration history.archive repair history.restore history.commandlog remote");
 

@@ -94,7 +94,8 @@ final class Features {
         checks = new CheckRequests(loop, check);
         try {
             migrations = new Migrations(context, loop.apply(), outcomes, effects.ofCommands());
-            snapshots = new Snapshots(loop, store, outcomes, check, effects.feed().map(Feed::snapshotEvents));
+            snapshots =
+                    new Snapshots(loop, store, outcomes, check, effects.feed().map(Feed::snapshotEvents));
             var oldest = new OldestVersion(loop, migrations::inEffect, snapshots.compaction());
             initialVersion = new InitialVersion(
                     loop,

@@ -100,7 +100,8 @@ public final class Compaction {
 
     /** Returns whether some entries stay only because the archive may lack them. */
     public boolean waitsForArchive() {
-        return !deferred.isEmpty() && Collections.max(deferred.values()) > log.floor().index();
+        return !deferred.isEmpty()
+                && Collections.max(deferred.values()) > log.floor().index();
     }
 
     /** Returns whether a compaction for this reason continues when the archive has more entries. */
@@ -173,7 +174,10 @@ public final class Compaction {
     }
 
     private long unneeded() {
-        return LogRetention.unneeded(trust.mayShareState(), snapshots.server().servedIndex(0), engine.get().replicatedIndex());
+        return LogRetention.unneeded(
+                trust.mayShareState(),
+                snapshots.server().servedIndex(0),
+                engine.get().replicatedIndex());
     }
 
     /** A fetched snapshot after this index is not restored and installed yet. */

@@ -37,7 +37,11 @@ public final class SnapshotDemand extends LoopTask {
     private volatile boolean isTaking;
     private volatile long pausedUntilNanos = Long.MIN_VALUE;
 
-    SnapshotDemand(ReplicaLoop<?> loop, SnapshotStore store, Compaction compaction, Consumer<CompletableFuture<SnapshotMeta>> checkpoint) {
+    SnapshotDemand(
+            ReplicaLoop<?> loop,
+            SnapshotStore store,
+            Compaction compaction,
+            Consumer<CompletableFuture<SnapshotMeta>> checkpoint) {
         super(loop);
         this.store = store;
         this.compaction = compaction;

@@ -94,7 +94,12 @@ final class StateCapture implements StatePart {
     /** A captured state that waits for the seal of its entry. Once written, it would end the way back to a former build. */
     private record Unwritten(long index, ReplicatedState.Snapshot state, HeaderWriter header, Runnable write) {}
 
-    StateCapture(ReplicaLoop<?> loop, Snapshots snapshots, StateTrust trust, OtherCapture check, Optional<HeaderReader.Events> events) {
+    StateCapture(
+            ReplicaLoop<?> loop,
+            Snapshots snapshots,
+            StateTrust trust,
+            OtherCapture check,
+            Optional<HeaderReader.Events> events) {
         this.events = events;
         this.snapshots = snapshots;
         this.trust = trust;
@@ -310,8 +315,8 @@ final class StateCapture implements StatePart {
             return;
         }
         SnapshotMeta meta = new SnapshotMeta(applied.index(), applied.epoch(), members());
-        var header =
-                new SnapshotWriter.Header(fields, events.map(HeaderReader.Events::captureSpilled).orElse(SnapshotHeader::writeDelimitedTo));
+        var header = new SnapshotWriter.Header(
+                fields, events.map(HeaderReader.Events::captureSpilled).orElse(SnapshotHeader::writeDelimitedTo));
         unwritten = new Unwritten(
                 applied.index(), state, header.writer(), () -> snapshots.write(meta, kept, header, state, waiting));
         write(waitsForSeal);

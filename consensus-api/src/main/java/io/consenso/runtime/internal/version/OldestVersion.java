@@ -27,8 +27,7 @@ public final class OldestVersion extends LoopTask implements StatePart {
     private final Compaction compaction;
     private volatile boolean isRestored;
 
-    public OldestVersion(
-            ReplicaLoop<?> loop, Supplier<Version> inEffect, Compaction compaction) {
+    public OldestVersion(ReplicaLoop<?> loop, Supplier<Version> inEffect, Compaction compaction) {
         super(loop);
         this.inEffect = inEffect;
         this.compaction = compaction;

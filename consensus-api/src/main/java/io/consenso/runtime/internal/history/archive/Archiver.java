@@ -122,7 +122,8 @@ public final class Archiver extends LoopTask implements MetricSource {
     }
 
     private long roundAt() {
-        return logJob.beginsAt(schedule.dueAt(logBytes - logBytesAtRound >= batchBytes, snapshots.compaction().waitsForArchive()));
+        return logJob.beginsAt(schedule.dueAt(
+                logBytes - logBytesAtRound >= batchBytes, snapshots.compaction().waitsForArchive()));
     }
 
     @Override

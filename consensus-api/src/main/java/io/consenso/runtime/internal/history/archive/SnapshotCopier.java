@@ -82,7 +82,9 @@ final class SnapshotCopier {
 
     static LogPoint pointOf(IntactSnapshots store, Stored snapshot) throws IOException {
         try (InputStream in = new BufferedInputStream(store.open(snapshot))) {
-            return new LogPoint(snapshot.meta().index(), new HeaderReader(in, snapshot).header().getTimeMillis());
+            return new LogPoint(
+                    snapshot.meta().index(),
+                    new HeaderReader(in, snapshot).header().getTimeMillis());
         }
     }
 
