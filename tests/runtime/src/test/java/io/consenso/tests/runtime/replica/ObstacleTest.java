@@ -11,6 +11,7 @@ import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.spi.Frame;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Transport;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.io.IOException;
@@ -88,6 +89,24 @@ class ObstacleTest extends ReplicaTest {
         }
         propose(leader, "last");
         assertAllAgree();
+    }
+
+    @Test
+    void anEntryThatIsTooLongForAPeerStaysUntilItIsArchived() {
+        MemoryArchiveStore archive = new MemoryArchiveStore();
+        options.snapshotChunkBytes(16 << 10).archive(archive);
+        PeerId leader = startLimited();
+        PeerId small = others(leader).get(0);
+        frameLimits.put(small, LOW_BYTES);
+        archive.setFailing(true);
+        long before = log(leader).lastIndex();
+
+        propose(leader, LONG);
+        run(5_000);
+        assertThat(log(leader).floor().index()).isLessThanOrEqualTo(before);
+
+        archive.setFailing(false);
+        runUntil(() -> texts(small).contains(LONG));
     }
 
     @Test
