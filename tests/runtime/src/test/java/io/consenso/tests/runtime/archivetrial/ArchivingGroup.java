@@ -71,7 +71,8 @@ final class ArchivingGroup implements AutoCloseable {
         this.setting = setting;
         version = firstVersion;
         random = setting.random();
-        simulation = new Simulation(random.nextLong());
+        long seed = random.nextLong();
+        simulation = new Simulation(seed);
         archive = new UnreliableArchive(setting, simulation, store);
         ReplicaOptions.Builder options = ReplicaOptions.builder()
                 .snapshotEvery(random.nextInt(30, 120), BACKLOG_BYTES / 2, Duration.ofHours(1))
@@ -79,6 +80,11 @@ final class ArchivingGroup implements AutoCloseable {
                 .compressSnapshots(random.nextBoolean())
                 .archiveRetention(setting.retention())
                 .archiveBacklogBytesMax(BACKLOG_BYTES);
+        if (seed % 3 == 0) {
+            // The members then compact their logs before the version rises.
+            options.haltOnDivergence(false);
+            setting.count("upgrade that accepts other outcomes");
+        }
         cluster = setting.cluster(simulation, protocol, random.nextInt(4) == 0 ? 4 : 3)
                 .options(peer -> options.version(version)
                         .archive(archive.seenBy(simulation.node(peer)))
