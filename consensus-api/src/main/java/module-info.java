@@ -34,6 +34,11 @@ module io.consenso.api {
             io.consenso.paxos,
             io.consenso.raft;
     exports io.consenso.forwarding;
+    exports io.consenso.internal to
+            io.consenso.paxos,
+            io.consenso.raft,
+            io.consenso.storage.rocksdb,
+            io.consenso.transport.netty;
     exports io.consenso.internal.advice to
             io.consenso.coordination,
             io.consenso.partitions,

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal;
 
+import java.nio.ByteBuffer;
+
 /** Writes numbers as Protocol Buffers does: seven bits in each byte, the lowest first. {@link LengthPrefixed} reads them. */
 public final class Varints {
     private Varints() {}
@@ -21,5 +23,14 @@ public final class Varints {
         }
         target[next++] = (byte) rest;
         return next;
+    }
+
+    /** Writes a number that is not negative. */
+    public static void put(ByteBuffer target, int value) {
+        int rest = value;
+        for (; rest >= 0x80; rest >>>= 7) {
+            target.put((byte) (rest | 0x80));
+        }
+        target.put((byte) rest);
     }
 }

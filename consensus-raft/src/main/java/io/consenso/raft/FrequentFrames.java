@@ -2,17 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
-import static io.consenso.engine.parts.internal.FieldWriter.idAndNumbers;
-import static io.consenso.engine.parts.internal.FieldWriter.listSize;
-import static io.consenso.engine.parts.internal.FieldWriter.nestedSize;
-import static io.consenso.engine.parts.internal.FieldWriter.numberSize;
-import static io.consenso.engine.parts.internal.FieldWriter.numbers;
+import static io.consenso.internal.FieldWriter.idAndNumbers;
+import static io.consenso.internal.FieldWriter.listSize;
+import static io.consenso.internal.FieldWriter.nestedSize;
+import static io.consenso.internal.FieldWriter.numberSize;
+import static io.consenso.internal.FieldWriter.numbers;
 
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.engine.parts.EntryReader;
-import io.consenso.engine.parts.internal.FieldReader;
-import io.consenso.engine.parts.internal.FieldWriter;
+import io.consenso.internal.FieldReader;
+import io.consenso.internal.FieldWriter;
 import io.consenso.raft.proto.Header;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;

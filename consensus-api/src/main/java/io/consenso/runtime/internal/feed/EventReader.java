@@ -3,18 +3,21 @@
 package io.consenso.runtime.internal.feed;
 
 import io.consenso.Bytes;
+import io.consenso.internal.LengthPrefixed;
 import io.consenso.internal.Varints;
+import io.consenso.spi.MalformedFrameException;
 
 /** Reads events in the form in which they are kept, stored and sent: varint index, ordinal and length, then the bytes. */
 final class EventReader {
     private final Bytes events;
-    private int position;
+    private final LengthPrefixed in;
     private long index;
     private int ordinal;
     private int valueAt;
 
     EventReader(Bytes events) {
         this.events = events;
+        in = new LengthPrefixed(events);
     }
 
     static int encodedLength(long index, int ordinal, Bytes event) {
@@ -30,24 +33,27 @@ final class EventReader {
     }
 
     boolean hasNext() {
-        return position < events.length();
+        return in.hasNext();
     }
 
     /** Moves to the next event. Throws {@link IllegalArgumentException} if it is invalid. */
     void next() {
-        index = varint(Long.MAX_VALUE);
-        ordinal = (int) varint(Integer.MAX_VALUE - 1);
-        long length = varint(Integer.MAX_VALUE);
-        if (length > events.length() - position) {
-            throw new IllegalArgumentException("an event is longer than the remaining bytes");
+        try {
+            index = in.number();
+            long number = in.number();
+            if (number >= Integer.MAX_VALUE) {
+                throw new IllegalArgumentException("an event has an invalid number");
+            }
+            ordinal = (int) number;
+            valueAt = in.skip(in.number());
+        } catch (MalformedFrameException e) {
+            throw new IllegalArgumentException("an event is invalid, because " + e.getMessage(), e);
         }
-        valueAt = position;
-        position += (int) length;
     }
 
     /** Returns the position of the bytes after the current event. */
     int end() {
-        return position;
+        return in.position();
     }
 
     long index() {
@@ -64,20 +70,6 @@ final class EventReader {
     }
 
     Bytes value() {
-        return events.slice(valueAt, position);
-    }
-
-    private long varint(long max) {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE - 1 && hasNext(); shift += 7) {
-            byte next = events.get(position++);
-            value |= (next & 0x7fL) << shift;
-            if (next >= 0 && value <= max) {
-                return value;
-            } else if (next >= 0) {
-                break;
-            }
-        }
-        throw new IllegalArgumentException("an event has an invalid number");
+        return events.slice(valueAt, end());
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
+import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientRequest;
@@ -23,6 +24,8 @@ import java.util.Optional;
  * @param query a slice of the frame; empty unless the request is a query
  */
 public record ClientFrame(ClientRequest request, Bytes query) {
+    static final String UNREADABLE = "the request of a client cannot be read: ";
+
     // Unknown fields would take many times their length.
     private static final Parser<ClientRequest> REQUESTS = DiscardUnknownFieldsParser.wrap(ClientRequest.parser());
     private static final Parser<ClientQuery> QUERIES = DiscardUnknownFieldsParser.wrap(ClientQuery.parser());
@@ -97,19 +100,19 @@ public record ClientFrame(ClientRequest request, Bytes query) {
     }
 
     private static MalformedFrameException unreadable(InvalidProtocolBufferException cause) {
-        return new MalformedFrameException("the request of a client cannot be read: " + cause.getMessage());
+        return new MalformedFrameException(UNREADABLE + cause.getMessage());
     }
 
     /** A field with a length: its tag begins at {@code start}, its value at {@code valueStart}. */
     record Field(Bytes message, int start, int valueStart, int end) {
         static Optional<Field> find(Bytes message, int number) throws MalformedFrameException {
-            Cursor cursor = new Cursor(message);
+            LengthPrefixed cursor = new LengthPrefixed(message, UNREADABLE);
             while (cursor.hasNext()) {
-                int start = cursor.at;
+                int start = cursor.position();
                 long tag = cursor.varint();
-                int valueStart = cursor.skipValue(tag);
+                int valueStart = skipValue(cursor, tag);
                 if (tag == (((long) number << 3) | 2)) {
-                    return Optional.of(new Field(message, start, valueStart, cursor.at));
+                    return Optional.of(new Field(message, start, valueStart, cursor.position()));
                 }
             }
             return Optional.empty();
@@ -128,65 +131,18 @@ public record ClientFrame(ClientRequest request, Bytes query) {
         }
     }
 
-    /** Reads the fields of a message without copying them. */
-    static final class Cursor {
-        private final Bytes message;
-        private int at;
-
-        Cursor(Bytes message) {
-            this.message = message;
-        }
-
-        boolean hasNext() {
-            return at < message.length();
-        }
-
-        /** Skips the value of a field with this tag. Returns its position, after its length if it has one. */
-        int skipValue(long tag) throws MalformedFrameException {
-            return switch ((int) (tag & 7)) {
-                case 0 -> {
-                    int start = at;
-                    varint();
-                    yield start;
-                }
-                case 1 -> skip(Long.BYTES);
-                case 2 -> skip(varint());
-                case 5 -> skip(Integer.BYTES);
-                default -> throw new MalformedFrameException("the request of a client has an invalid tag");
-            };
-        }
-
-        /** Returns a value that follows its length. */
-        Bytes delimited() throws MalformedFrameException {
-            int start = skip(varint());
-            return message.slice(start, at);
-        }
-
-        long fixed64() throws MalformedFrameException {
-            int start = skip(Long.BYTES);
-            return Long.reverseBytes(message.slice(start, at).toLong());
-        }
-
-        long varint() throws MalformedFrameException {
-            long value = 0;
-            for (int shift = 0; shift < Long.SIZE; shift += 7) {
-                byte next = message.get(skip(1));
-                value |= (next & 0x7fL) << shift;
-                if (next >= 0) {
-                    return value;
-                }
+    /** Skips the value of a field with this tag. Returns its position, after its length if it has one. */
+    static int skipValue(LengthPrefixed cursor, long tag) throws MalformedFrameException {
+        return switch ((int) (tag & 7)) {
+            case 0 -> {
+                int start = cursor.position();
+                cursor.varint();
+                yield start;
             }
-            throw new MalformedFrameException("the request of a client has an invalid number");
-        }
-
-        /** Returns the position before the bytes. */
-        private int skip(long bytes) throws MalformedFrameException {
-            if (bytes < 0 || bytes > message.length() - at) {
-                throw new MalformedFrameException("the request of a client ends too early");
-            }
-            int before = at;
-            at += (int) bytes;
-            return before;
-        }
+            case 1 -> cursor.skip(Long.BYTES);
+            case 2 -> cursor.skip(cursor.varint());
+            case 5 -> cursor.skip(Integer.BYTES);
+            default -> throw new MalformedFrameException("the request of a client has an invalid tag");
+        };
     }
 }

@@ -3,7 +3,7 @@
 package io.consenso.runtime.internal.wire;
 
 import io.consenso.Bytes;
-import io.consenso.runtime.internal.wire.ClientFrame.Cursor;
+import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.wire.ClientFrame.Field;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientRequest;
@@ -43,10 +43,10 @@ public record CommandsFrame(ClientRequest request, Bytes commands, int count, in
         CommandBlock.Writer commands = new CommandBlock.Writer(message.length());
         int count = 0;
         int longestBytes = 0;
-        for (Cursor cursor = new Cursor(message); cursor.hasNext(); ) {
+        for (LengthPrefixed cursor = new LengthPrefixed(message, ClientFrame.UNREADABLE); cursor.hasNext(); ) {
             int tag = (int) cursor.varint();
             if (tag == COMMAND) {
-                Bytes command = cursor.delimited();
+                Bytes command = cursor.take(cursor.varint());
                 commands.add(command);
                 count++;
                 longestBytes = Math.max(longestBytes, command.length());
@@ -58,19 +58,24 @@ public record CommandsFrame(ClientRequest request, Bytes commands, int count, in
         return new CommandsFrame(request, commands.finish(), count, longestBytes);
     }
 
-    private static void read(int tag, Cursor cursor, ClientCommands.Builder header) throws MalformedFrameException {
+    private static void read(int tag, LengthPrefixed cursor, ClientCommands.Builder header)
+            throws MalformedFrameException {
         switch (tag) {
             case SESSION -> header.setSession(cursor.varint());
             case FLOOR -> header.setFloor(cursor.varint());
             case FIRST_SEQUENCE -> header.setFirstSequence(cursor.varint());
             case ATTEMPT -> header.setAttempt((int) cursor.varint());
-            case NONCE_HIGH -> header.setNonceHigh(cursor.fixed64());
+            case NONCE_HIGH -> header.setNonceHigh(fixed64(cursor));
             case REPORTS_LOSSES -> header.setReportsLosses(cursor.varint() != 0);
-            case TOKEN -> header.setToken(cursor.fixed64());
+            case TOKEN -> header.setToken(fixed64(cursor));
             case TIMEOUT_MILLIS -> header.setTimeoutMillis((int) cursor.varint());
             case RENEWS_LEASE -> header.setRenewsLease(cursor.varint() != 0);
             case SHEDS -> header.setSheds(cursor.varint() != 0);
-            default -> cursor.skipValue(tag);
+            default -> ClientFrame.skipValue(cursor, tag);
         }
+    }
+
+    private static long fixed64(LengthPrefixed cursor) throws MalformedFrameException {
+        return Long.reverseBytes(cursor.take(Long.BYTES).toLong());
     }
 }

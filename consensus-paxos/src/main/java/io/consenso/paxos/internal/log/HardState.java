@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos.internal.log;
 
-import static io.consenso.engine.parts.internal.FieldWriter.numberSize;
+import static io.consenso.internal.FieldWriter.numberSize;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.engine.InvariantViolation;
-import io.consenso.engine.parts.internal.FieldWriter;
+import io.consenso.internal.FieldWriter;
 import io.consenso.paxos.internal.wire.Ballot;
 import io.consenso.paxos.proto.StoredPromise;
 

@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos.internal.wire;
 
-import static io.consenso.engine.parts.internal.FieldWriter.idAndNumbers;
-import static io.consenso.engine.parts.internal.FieldWriter.listSize;
-import static io.consenso.engine.parts.internal.FieldWriter.nestedSize;
-import static io.consenso.engine.parts.internal.FieldWriter.numberSize;
-import static io.consenso.engine.parts.internal.FieldWriter.numbers;
+import static io.consenso.internal.FieldWriter.idAndNumbers;
+import static io.consenso.internal.FieldWriter.listSize;
+import static io.consenso.internal.FieldWriter.nestedSize;
+import static io.consenso.internal.FieldWriter.numberSize;
+import static io.consenso.internal.FieldWriter.numbers;
 
 import io.consenso.Bytes;
 import io.consenso.engine.parts.EntryReader;
-import io.consenso.engine.parts.internal.FieldReader;
-import io.consenso.engine.parts.internal.FieldWriter;
+import io.consenso.internal.FieldReader;
+import io.consenso.internal.FieldWriter;
 import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.paxos.proto.Header;
 import io.consenso.spi.Entry;

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.outcome.divergence;
 
 import io.consenso.Bytes;
+import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayList;
@@ -11,62 +12,36 @@ import java.util.List;
 /** Reads the fields of a seal, which a {@link SealWriter} has written. */
 final class SealReader {
     private final Bytes seal;
-    private int at;
+    private final LengthPrefixed in;
 
     /** What a seal says about one entry: the digest after it, and its first {@linkplain SealedCall calls}. */
     record SealedEntry(long index, int digest, Bytes calls) {}
 
     SealReader(Bytes seal) {
         this.seal = seal;
+        in = new LengthPrefixed(seal, "a seal is invalid, because ");
     }
 
     boolean hasMore() {
-        return at < seal.length();
+        return in.hasNext();
     }
 
     /** Reads the head of a seal: the version of the application that its writer supports. Entries follow. */
     long build() throws MalformedFrameException {
-        return varint();
+        return in.number();
     }
 
     SealedEntry entry() throws MalformedFrameException {
-        return new SealedEntry(varint(), fixed(Integer.BYTES), bytes(fixed(Short.BYTES)));
-    }
-
-    /** Reads at most 63 bits. */
-    long varint() throws MalformedFrameException {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
-            byte next = seal.get(skip(1));
-            value |= (next & 0x7fL) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
-        throw new MalformedFrameException("a number of a seal is too long");
+        return new SealedEntry(in.number(), fixed(Integer.BYTES), in.take(fixed(Short.BYTES)));
     }
 
     /** Reads a number of at most four bytes. */
     int fixed(int bytes) throws MalformedFrameException {
         int value = 0;
-        for (int i = skip(bytes); i < at; i++) {
+        for (int i = in.skip(bytes); i < in.position(); i++) {
             value = value << Byte.SIZE | (seal.get(i) & 0xff);
         }
         return value;
-    }
-
-    Bytes bytes(long length) throws MalformedFrameException {
-        int from = skip(length);
-        return seal.slice(from, at);
-    }
-
-    private int skip(long bytes) throws MalformedFrameException {
-        if (bytes > seal.length() - at) {
-            throw new MalformedFrameException("a seal ends too early");
-        }
-        int from = at;
-        at += (int) bytes;
-        return from;
     }
 
     /**
@@ -79,12 +54,12 @@ final class SealReader {
      */
     record SealedCall(int kind, long length, Bytes reply, List<Short> effects) {
         static SealedCall read(SealReader reader) throws MalformedFrameException {
-            long head = reader.varint();
+            long head = reader.in.number();
             int kind = (int) head & SealWriter.KIND_MASK;
             long length = head >>> SealWriter.LENGTH_SHIFT;
-            Bytes reply = reader.bytes(kind == SealWriter.HASHED ? Short.BYTES : length);
+            Bytes reply = reader.in.take(kind == SealWriter.HASHED ? Short.BYTES : length);
             List<Short> effects = new ArrayList<>();
-            for (long left = (head & SealWriter.HAS_EFFECTS) == 0 ? 0 : reader.varint(); left > 0; left--) {
+            for (long left = (head & SealWriter.HAS_EFFECTS) == 0 ? 0 : reader.in.number(); left > 0; left--) {
                 effects.add((short) reader.fixed(Short.BYTES));
             }
             return new SealedCall(kind, length, reply, effects);

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty.internal.wire;
 
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.consenso.Bytes;
+import io.consenso.internal.Varints;
 import io.consenso.spi.Frame;
 import io.consenso.transport.netty.proto.FrameHeader;
 import io.netty.buffer.ByteBuf;
@@ -70,11 +70,11 @@ public final class WireFormat {
     /** Returns the size of a frame of this group without its payload. */
     public static int overheadBytes(String group) {
         int headerBytes = headerBytes(nameBytes(group));
-        return PREFIX_BYTES + varintBytes(headerBytes) + headerBytes;
+        return PREFIX_BYTES + Varints.size(headerBytes) + headerBytes;
     }
 
     private static int headerBytes(int nameBytes) {
-        return 1 + varintBytes(nameBytes) + nameBytes;
+        return 1 + Varints.size(nameBytes) + nameBytes;
     }
 
     private static int nameBytes(String group) {
@@ -90,25 +90,13 @@ public final class WireFormat {
         return true;
     }
 
-    private static int varintBytes(int value) {
-        return CodedOutputStream.computeUInt32SizeNoTag(value);
-    }
-
-    private static void putVarint(ByteBuffer target, int value) {
-        int rest = value;
-        for (; rest >= 0x80; rest >>>= 7) {
-            target.put((byte) (rest | 0x80));
-        }
-        target.put((byte) rest);
-    }
-
     /** Writes what {@link FrameHeader#writeDelimitedTo} would. Allocates nothing if the name is ASCII. */
     private static void putHeader(ByteBuffer target, String group) {
         byte[] utf8 = isAscii(group) ? null : group.getBytes(StandardCharsets.UTF_8);
         int nameBytes = utf8 == null ? group.length() : utf8.length;
-        putVarint(target, headerBytes(nameBytes));
+        Varints.put(target, headerBytes(nameBytes));
         target.put(GROUP_TAG);
-        putVarint(target, nameBytes);
+        Varints.put(target, nameBytes);
         for (int i = 0; i < nameBytes; i++) {
             target.put(utf8 == null ? (byte) group.charAt(i) : utf8[i]);
         }

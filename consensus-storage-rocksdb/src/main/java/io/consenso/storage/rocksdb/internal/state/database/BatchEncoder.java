@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
+import io.consenso.internal.Varints;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -24,14 +25,14 @@ final class BatchEncoder {
         int length = HEADER_BYTES;
         for (Row row : rows) {
             byte[] value = row.value;
-            length += 1 + varintLength(familyId) + fieldLength(row.key) + (value == null ? 0 : fieldLength(value));
+            length += 1 + Varints.size(familyId) + fieldLength(row.key) + (value == null ? 0 : fieldLength(value));
         }
         ByteBuffer batch = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         batch.putLong(0).putInt(rows.size());
         for (Row row : rows) {
             byte[] value = row.value;
             batch.put(value == null ? DELETION_IN_FAMILY : VALUE_IN_FAMILY);
-            putVarint(batch, familyId);
+            Varints.put(batch, familyId);
             putField(batch, row.key);
             if (value != null) {
                 putField(batch, value);
@@ -41,23 +42,11 @@ final class BatchEncoder {
     }
 
     private static int fieldLength(byte[] field) {
-        return varintLength(field.length) + field.length;
-    }
-
-    private static int varintLength(int number) {
-        return (Integer.SIZE - Integer.numberOfLeadingZeros(number | 1) + 6) / 7;
+        return Varints.size(field.length) + field.length;
     }
 
     private static void putField(ByteBuffer batch, byte[] field) {
-        putVarint(batch, field.length);
+        Varints.put(batch, field.length);
         batch.put(field);
-    }
-
-    private static void putVarint(ByteBuffer batch, int number) {
-        int rest = number;
-        for (; rest >= 0x80; rest >>>= 7) {
-            batch.put((byte) (rest | 0x80));
-        }
-        batch.put((byte) rest);
     }
 }

@@ -1,28 +1,27 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.engine.parts.internal;
+package io.consenso.internal;
 
-import static io.consenso.engine.parts.internal.FieldWriter.FIXED64;
-import static io.consenso.engine.parts.internal.FieldWriter.VARINT;
-import static io.consenso.engine.parts.internal.FieldWriter.WITH_LENGTH;
-import static io.consenso.engine.parts.internal.FieldWriter.tag;
+import static io.consenso.internal.FieldWriter.FIXED64;
+import static io.consenso.internal.FieldWriter.VARINT;
+import static io.consenso.internal.FieldWriter.WITH_LENGTH;
+import static io.consenso.internal.FieldWriter.tag;
 
 import io.consenso.Bytes;
-import io.consenso.engine.parts.EntryReader;
 import io.consenso.spi.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a frame of the form that {@link FieldWriter#header} starts, without parsed messages. The caller reads the fields
- * in ascending order. Their values count only if {@link #isComplete} or {@link #entry} then confirms the frame. Any other
- * frame may still be valid, and is for the generated parser. No input causes an exception.
+ * Reads a header of Protocol Buffers that follows its length, without parsed messages. The caller reads the fields in
+ * ascending order. Their values count only if {@link #isHeaderRead}, {@link #isComplete} or {@link #entry} then confirms
+ * them. Any other frame may still be valid, and is for the generated parser. No input causes an exception.
  */
 public final class FieldReader {
     private static final int OTHER_FORM = -1;
-    private static final int KINDS = Entry.Kind.values().length;
+    private static final Entry.Kind[] KINDS = Entry.Kind.values();
 
     private final Bytes frame;
-    private int position = 1;
+    private int position;
 
     /** The end of the header, or {@link #OTHER_FORM} as soon as the frame differs from the expected form. */
     private int end;
@@ -33,8 +32,10 @@ public final class FieldReader {
     /** Starts at the first field of the header. */
     public FieldReader(Bytes frame) {
         this.frame = frame;
-        int size = frame.isEmpty() ? -1 : frame.get(0);
-        end = size >= 0 && size < frame.length() ? 1 + size : OTHER_FORM;
+        limit = frame.length();
+        long size = varint();
+        boolean isValid = end != OTHER_FORM && size <= limit - position && position == Varints.size(size);
+        end = isValid ? position + (int) size : OTHER_FORM;
         limit = end;
     }
 
@@ -70,12 +71,22 @@ public final class FieldReader {
         return element;
     }
 
-    /** Enters a message that is nested in the body. */
+    /** Returns where the header ends. */
+    public int headerEnd() {
+        return end;
+    }
+
+    /** Returns whether the header, or the entered message, has further fields. */
+    public boolean hasNext() {
+        return position < limit;
+    }
+
+    /** Enters a message that is nested in the header or its body. */
     public void enter(int field) {
         limit = endOf(field);
     }
 
-    /** Returns to the body after the last field of a nested message. */
+    /** Leaves a nested message after its last field. */
     public void leave() {
         expect(position == limit);
         limit = end;
@@ -88,6 +99,11 @@ public final class FieldReader {
         }
     }
 
+    /** Returns whether the header consists of exactly the fields that were read. */
+    public boolean isHeaderRead() {
+        return position == end;
+    }
+
     /** Returns whether the frame consists of exactly the fields that were read. */
     public boolean isComplete() {
         return position == end && end == frame.length();
@@ -97,13 +113,17 @@ public final class FieldReader {
      * Returns the entry whose payload follows the header. Returns null unless the entry is valid and the frame consists
      * of exactly the fields that were read and this payload.
      *
-     * @param kind the number from {@link EntryReader#number}
+     * @param kind the ordinal of the kind
      */
     public @Nullable Entry entry(long index, long epoch, long kind, long payloadLength) {
-        if (position != end || payloadLength != frame.length() - end || index < 1 || epoch < 1 || kind >= KINDS) {
+        if (position != end
+                || payloadLength != frame.length() - end
+                || index < 1
+                || epoch < 1
+                || kind >= KINDS.length) {
             return null;
         }
-        return new EntryReader(frame.slice(end)).next(index, epoch, (int) kind, (int) payloadLength);
+        return new Entry(index, epoch, KINDS[(int) kind], frame.slice(end));
     }
 
     /** Reads the start of a field with a length, and returns where it ends. */

@@ -1,18 +1,15 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.engine.parts.internal;
+package io.consenso.internal;
 
 import io.consenso.Bytes;
-import io.consenso.engine.InvariantViolation;
-import io.consenso.engine.parts.HeaderedFrame;
-import io.consenso.internal.Varints;
 import io.consenso.spi.Frame;
 import java.util.List;
 
 /**
- * Writes a short Protocol Buffers message without a builder, byte for byte as the generated code does. The caller
- * computes its size first and then writes the fields in ascending order. The message must have less than 128 bytes, and
- * only the body of a header may have a field number above 15.
+ * Writes a Protocol Buffers message without a builder, byte for byte as the generated code does. The caller
+ * computes its size first and then writes the fields in ascending order. A nested message or a {@link #header} must have
+ * less than 128 bytes, and only the body of a header may have a field number above 15.
  */
 public final class FieldWriter {
     static final int VARINT = 0;
@@ -28,7 +25,7 @@ public final class FieldWriter {
     }
 
     /**
-     * Starts a {@link HeaderedFrame} whose header has the epoch in field 1, and a nested message, the body. The caller
+     * Starts a {@code HeaderedFrame} whose header has the epoch in field 1, and a nested message, the body. The caller
      * writes the fields of the body.
      */
     public static FieldWriter header(long epoch, int bodyField, int bodySize) {
@@ -47,7 +44,7 @@ public final class FieldWriter {
 
     /** Does the same as {@link #numbers}, but field 1 is a {@code fixed64}. */
     public static Frame idAndNumbers(long epoch, int bodyField, long id, long second, long third) {
-        return header(epoch, bodyField, (id == 0 ? 0 : 1 + Long.BYTES) + numberSize(second) + numberSize(third))
+        return header(epoch, bodyField, fixedSize(id) + numberSize(second) + numberSize(third))
                 .fixed(1, id)
                 .number(2, second)
                 .number(3, third)
@@ -57,6 +54,11 @@ public final class FieldWriter {
     /** Returns how many bytes {@link #number} writes. */
     public static int numberSize(long value) {
         return value == 0 ? 0 : 1 + Varints.size(value);
+    }
+
+    /** Returns how many bytes {@link #fixed} writes. */
+    public static int fixedSize(long value) {
+        return value == 0 ? 0 : 1 + Long.BYTES;
     }
 
     /** Returns how many bytes {@link #listOf} writes. */
@@ -75,7 +77,11 @@ public final class FieldWriter {
 
     /** Writes an unsigned number, unless it is 0. */
     public FieldWriter number(int field, long value) {
-        return value == 0 ? this : varint(tag(field, VARINT)).varint(value);
+        if (value != 0) {
+            bytes[position] = (byte) tag(field, VARINT);
+            position = Varints.put(bytes, position + 1, value);
+        }
+        return this;
     }
 
     /** Writes a list of unsigned numbers that has one element. */
@@ -88,7 +94,8 @@ public final class FieldWriter {
         return varint(tag(field, WITH_LENGTH)).varint(size);
     }
 
-    private FieldWriter fixed(int field, long value) {
+    /** Writes a {@code fixed64}, unless it is 0. */
+    public FieldWriter fixed(int field, long value) {
         if (value != 0) {
             varint(tag(field, FIXED64));
             for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
@@ -98,14 +105,24 @@ public final class FieldWriter {
         return this;
     }
 
-    private FieldWriter varint(long value) {
+    /** Writes bytes without a tag or a length. */
+    public FieldWriter raw(Bytes value) {
+        value.copyTo(bytes, position);
+        position += value.length();
+        return this;
+    }
+
+    /** Writes a number without a tag. */
+    public FieldWriter varint(long value) {
         position = Varints.put(bytes, position, value);
         return this;
     }
 
-    /** Returns the message. Throws {@link InvariantViolation} if it is shorter than its size. */
+    /** Returns the message. Throws {@link IllegalStateException} if it is shorter than its size. */
     public Bytes toBytes() {
-        InvariantViolation.check(position == bytes.length, "the size of a message is wrong");
+        if (position != bytes.length) {
+            throw new IllegalStateException("the size of a message is wrong");
+        }
         return Bytes.wrap(bytes);
     }
 
