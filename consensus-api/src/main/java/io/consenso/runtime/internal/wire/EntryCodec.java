@@ -52,6 +52,11 @@ public final class EntryCodec {
             Bytes seal,
             @Nullable LeaseStamp lease,
             List<ConsumerChange> consumers) {
+        /** Returns the log time after this entry. One with an identity leaves it, because an upgrade must not end sessions. */
+        public long logMillisAfter(long beforeMillis) {
+            return Math.max(beforeMillis, identity.isPresent() ? 0 : timeMillis);
+        }
+
         /** Returns whether the entry has a seal, but neither commands nor a version. */
         public boolean isOnlySeal() {
             return blocks.isEmpty() && version.isEmpty() && !seal.isEmpty();

@@ -159,9 +159,8 @@ final class Applier {
         if (batch.version().isPresent()) {
             applyVersionAndIdentity(batch, entry);
         }
-        // An upgrade must not end sessions, so only commands advance the log time.
-        long stampedMillis = batch.identity().isPresent() ? 0 : batch.timeMillis();
-        long timeMillis = sessions.advanceTo(stampedMillis, expired -> expire(expired, entry));
+        long timeMillis = batch.logMillisAfter(sessions.timeMillis());
+        sessions.advanceTo(timeMillis, expired -> expire(expired, entry));
         int ordinal = 0;
         for (StatePart part : seeing) {
             ordinal = part.beforeCommands(entry, batch, timeMillis, ordinal);

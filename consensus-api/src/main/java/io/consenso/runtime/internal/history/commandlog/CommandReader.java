@@ -146,8 +146,7 @@ public final class CommandReader {
         index++;
         if (!payload.isEmpty()) {
             EntryCodec.Batch batch = decode(payload);
-            // An entry with an identity does not move the log time.
-            timeMillis = Math.max(timeMillis, batch.identity().isPresent() ? 0 : batch.timeMillis());
+            timeMillis = batch.logMillisAfter(timeMillis);
             boolean isWanted = !isEarly(index, timeMillis) && timeMillis <= until.timeMillis();
             deduplicator.apply(index, timeMillis, batch, isWanted ? commands::add : command -> {});
         }

@@ -21,9 +21,7 @@ public record LogPoint(long index, long timeMillis) {
         }
         try {
             EntryCodec.Batch batch = EntryCodec.decode(entry.payload());
-            // As in Applier, an entry with an identity does not move the log time.
-            return new LogPoint(
-                    entry.index(), Math.max(timeMillis, batch.identity().isPresent() ? 0 : batch.timeMillis()));
+            return new LogPoint(entry.index(), batch.logMillisAfter(timeMillis));
         } catch (MalformedFrameException e) {
             throw new IOException("cannot decode entry " + entry.index(), e);
         }
