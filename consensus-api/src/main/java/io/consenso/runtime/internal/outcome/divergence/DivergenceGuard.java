@@ -182,9 +182,14 @@ public final class DivergenceGuard {
     public boolean isOverruled() {
         return switch (decision().state()) {
             case OUTVOTED, NEW_BUILD_OUTVOTED, NEW_BUILD_UNDECIDED, NEW_BUILD_UNOPPOSED, MIDDLE_BUILD ->
-                tolerance != Tolerance.REPLIES || !acceptsDifferences();
+                !acceptsOtherReplies();
             default -> false;
         };
+    }
+
+    /** Returns whether only replies may differ, and the known differences are accepted as such. */
+    boolean acceptsOtherReplies() {
+        return tolerance == Tolerance.REPLIES && acceptsDifferences();
     }
 
     Tolerance tolerance() {

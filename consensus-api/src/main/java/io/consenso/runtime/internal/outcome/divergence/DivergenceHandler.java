@@ -90,7 +90,7 @@ final class DivergenceHandler {
                 Optional.ofNullable(mismatch).filter(found -> found.isBinding() && excused == null);
         Optional<String> problem =
                 binding.map(found -> found.text() + REPLAY_ADVICE).or(() -> problem(vote, verdicts, reports));
-        if (guard.tolerance() == DivergenceGuard.Tolerance.REPLIES && guard.acceptsDifferences()) {
+        if (guard.acceptsOtherReplies()) {
             problem = problem.map(text -> text + REPLIES_MAY_DIFFER);
         }
         publish(new Decision(vote.state(), reaction, excused, problem));

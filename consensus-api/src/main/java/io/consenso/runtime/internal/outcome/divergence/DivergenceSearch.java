@@ -299,7 +299,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         }
         results.judge(members, voters, isFinal);
         states.judge(members, voters, isFinal);
-        if (guard.tolerance() == DivergenceGuard.Tolerance.REPLIES && guard.acceptsDifferences()) {
+        if (guard.acceptsOtherReplies()) {
             results.acquitIfSplit(voters);
         }
         List<Divergence> before = known;

@@ -211,10 +211,7 @@ public final class Seals {
 
     /** Returns whether other replies were accepted so far, but only one side has rejected a command of this entry. */
     private boolean endsTolerance(SealReader.SealedEntry sealed) throws MalformedFrameException {
-        return guard.tolerance() == DivergenceGuard.Tolerance.REPLIES
-                && guard.acceptsDifferences()
-                && sealed.index() == base.index()
-                && hasOtherRejection(base, sealed.calls());
+        return guard.acceptsOtherReplies() && sealed.index() == base.index() && hasOtherRejection(base, sealed.calls());
     }
 
     /** Returns whether a seal with another digest, which is not applied yet, would hold this replica. */
