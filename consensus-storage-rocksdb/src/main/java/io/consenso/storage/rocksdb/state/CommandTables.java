@@ -144,7 +144,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     /** Rejects nothing, because the former build may overwrite the row in the same way. */
     private <K> void warnIfLossy(Table<K, ?> table, K key, byte[] encodedKey) {
         requireOwner();
-        byte[] stored = batch.get(database.familyOf(table.name()), encodedKey);
+        byte[] stored = WARNED.contains(table.name()) ? null : batch.get(database.familyOf(table.name()), encodedKey);
         if (stored != null && changesOnRewrite(table, key, stored) && WARNED.add(table.name())) {
             LOG.warn(
                     "A command overwrites a row of {} that the functions of convertedIn do not restore, so a rollback may"
