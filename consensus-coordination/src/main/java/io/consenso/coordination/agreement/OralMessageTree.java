@@ -38,10 +38,6 @@ final class OralMessageTree {
         this.traitorsMax = traitorsMax;
     }
 
-    PeerId commander() {
-        return commander;
-    }
-
     /** Sets the order of this process. Throws {@link AgreementException} unless it is the commander. */
     void order(Bytes order) {
         if (!self.equals(commander)) {

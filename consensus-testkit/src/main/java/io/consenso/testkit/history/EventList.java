@@ -59,10 +59,6 @@ final class EventList {
         }
     }
 
-    boolean isEmpty() {
-        return head.next == head;
-    }
-
     Event first() {
         return head.next;
     }

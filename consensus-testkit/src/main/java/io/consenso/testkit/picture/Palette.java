@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** Colors that color-blind readers can distinguish (after Okabe and Ito), dark enough for text on white. */
 final class Palette {
     static final String INK = "#1f2933";
-    static final String FAINT = "#5f6b76";
     static final String ALARM = "#b3261e";
 
     private static final List<String> MESSAGES =

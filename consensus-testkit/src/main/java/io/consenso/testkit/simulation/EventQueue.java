@@ -73,10 +73,6 @@ final class EventQueue {
         void fire() {}
     }
 
-    int size() {
-        return size;
-    }
-
     private void sink(Event event, long at, long number) {
         int hole = 0;
         int half = size >>> 1;

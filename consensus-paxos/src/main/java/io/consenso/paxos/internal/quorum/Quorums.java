@@ -76,10 +76,6 @@ public final class Quorums {
         return new QuorumSizes(n / 2 + 1, n / 2 + 1);
     }
 
-    boolean isVoter(PeerId peer) {
-        return voters.contains(peer);
-    }
-
     public Set<PeerId> voters() {
         return voters;
     }

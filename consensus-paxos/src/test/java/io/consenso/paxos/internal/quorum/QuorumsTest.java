@@ -76,8 +76,8 @@ class QuorumsTest {
         assertThat(quorums.isQ1(together)).isFalse();
         assertThat(quorums.isQ2(together)).isFalse();
         assertThat(quorums.meetsEveryQ2(together)).isFalse();
-        assertThat(quorums.isVoter(learner)).isFalse();
-        assertThat(quorums.isVoter(PeerId.of("n1"))).isTrue();
+        assertThat(quorums.voters()).doesNotContain(learner);
+        assertThat(quorums.voters()).contains(PeerId.of("n1"));
         assertThat(quorums.voters()).containsExactlyElementsOf(peers(3));
     }
 

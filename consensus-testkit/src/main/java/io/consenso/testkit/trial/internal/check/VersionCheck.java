@@ -57,9 +57,4 @@ public final class VersionCheck {
                 .allMatch(
                         other -> other.equals(peer) || running.getOrDefault(other, 0) > running.getOrDefault(peer, 0));
     }
-
-    /** Returns the highest version that the group has reached. */
-    int highest() {
-        return highest;
-    }
 }

@@ -151,14 +151,6 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                 hasRemote ? Optional.of(new RemoteClient(simulation, environment.options())) : Optional.empty());
     }
 
-    FaultSchedule schedule() {
-        return schedule;
-    }
-
-    Simulation simulation() {
-        return simulation;
-    }
-
     /** Executes the run. Throws {@link FailedRun} if a check fails. */
     public TrialReport go() {
         try {
