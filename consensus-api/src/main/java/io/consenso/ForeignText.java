@@ -13,8 +13,11 @@ import org.slf4j.LoggerFactory;
  * line of bounded length. Characters that are invisible or that control the display appear as Java escapes: control
  * characters, line breaks, direction marks and unpaired surrogates. All other text stays as it is, so a second pass
  * changes nothing.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class ForeignText {
     private static final int LINE_LENGTH_MAX = 1_000;
     private static final int NAME_LENGTH_MAX = 300;

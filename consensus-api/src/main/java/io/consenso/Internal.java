@@ -10,7 +10,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a type that is public only because other packages or modules of Consenso use it. Applications do not need it,
- * and the manual does not describe it. Once released, it stays compatible like every other public type.
+ * and the manual does not describe it. The Javadoc hides it, unless a documented signature needs it. Once released, it
+ * stays compatible like every other public type.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

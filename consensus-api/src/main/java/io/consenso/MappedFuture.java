@@ -8,8 +8,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the result of a request, and keeps the behaviour of its future. */
+/**
+ * Converts the result of a request, and keeps the behaviour of its future.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class MappedFuture {
     private MappedFuture() {}
 

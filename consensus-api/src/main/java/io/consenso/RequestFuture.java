@@ -11,8 +11,11 @@ import java.util.function.BiConsumer;
  * while all threads for callbacks block. A thread that waits in {@code get} or {@code join} is no callback.
  *
  * <p>The note is only a hint: it misses a callback that is being added, and those of combinations such as {@code allOf}.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public class RequestFuture<T> extends CompletableFuture<T> {
     private boolean hasCallbacks;
     private boolean isOfLibrary;

@@ -11,8 +11,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Reads lists, keywords and switches in the same way for all commands and properties. */
+/**
+ * Reads lists, keywords and switches in the same way for all commands and properties.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class Words {
     private static final char BYTE_ORDER_MARK = 0xFEFF;
 

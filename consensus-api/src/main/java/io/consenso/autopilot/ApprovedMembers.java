@@ -13,8 +13,11 @@ import java.util.Set;
  * <p>If the list has a new member in place of a voter, the new one catches up without a vote, and one change then replaces the
  * voter. So the source knows each set of voters on the way, and can keep it spread over zones. Other sources do not pair
  * their members, so their groups add first and remove later.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public interface ApprovedMembers extends WantedMembers {
     /**
      * Returns whether this is the present list, and the source has seen the members with this index. Must not block. The

@@ -20,8 +20,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Encodes a membership for log entries, snapshots and messages. */
-@SuppressWarnings("exports") // only the engines of this project use the methods with ByteString
+/**
+ * Encodes a membership for log entries, snapshots and messages.
+ *
+ * @hidden
+ */
+@SuppressWarnings({"exports", "InvalidBlockTag"}) // only the engines of this project use the methods with ByteString
 @Internal
 public final class MembershipCodec {
     private MembershipCodec() {}

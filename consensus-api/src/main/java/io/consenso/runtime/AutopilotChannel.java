@@ -12,8 +12,11 @@ import java.util.WeakHashMap;
 /**
  * Names the channels on which the autopilots of a group talk. Builds up to 0.3 know only the usual one, whose name is also
  * valid for a group. Such a group takes it over, and the autopilot continues on the reserved one. Thread-safe.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class AutopilotChannel {
     /** Carries the polls of all autopilots of a process. No group has this name, and it names no channel of a group. */
     public static final String OF_NODES = Transport.TO_CLIENT + Transport.FROM_CLIENT + "autopilot";

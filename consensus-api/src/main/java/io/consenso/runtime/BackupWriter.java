@@ -12,8 +12,13 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** Writes a backup from the chunks of a snapshot, and adds the name of the group. Not safe for concurrent use. */
+/**
+ * Writes a backup from the chunks of a snapshot, and adds the name of the group. Not safe for concurrent use.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class BackupWriter {
     private final OutputStream out;
     private final String group;

@@ -10,8 +10,10 @@ import io.consenso.internal.metrics.ReplicaFigures;
  *
  * @param bytes how much has arrived
  * @param isRestoring whether it is complete, and the state machine has not restored it yet
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public record FetchProgress(long bytes, boolean isRestoring) {
     public static FetchProgress of(Replica replica) {
         ReplicaFigures figures = ReplicaFigures.of(replica);

@@ -28,8 +28,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What the partitions and the autopilot need of a node, besides its replicas. Thread-safe. */
+/**
+ * What the partitions and the autopilot need of a node, besides its replicas. Thread-safe.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class NodeAccess {
     /** The runtime's hard state has no such field, so tools take a record for a group without data. */
     private static final int RECORD_FIELD = 2047;

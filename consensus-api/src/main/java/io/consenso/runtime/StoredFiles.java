@@ -8,8 +8,13 @@ import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Checks the stored files of a {@link io.consenso.DiskState} in a storage that no node uses, for tools. */
+/**
+ * Checks the stored files of a {@link io.consenso.DiskState} in a storage that no node uses, for tools.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class StoredFiles {
     private StoredFiles() {}
 

@@ -25,8 +25,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reads the data of a group whose replica does not run. Changes nothing. */
+/**
+ * Reads the data of a group whose replica does not run. Changes nothing.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class StoredGroup {
     private static final long READ_BYTES = 1 << 20;
 

@@ -17,8 +17,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Finds the members of a group in parts of its stored data, for tools. */
+/**
+ * Finds the members of a group in parts of its stored data, for tools.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class StoredMembers {
     private StoredMembers() {}
 

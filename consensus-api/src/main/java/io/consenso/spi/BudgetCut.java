@@ -5,8 +5,13 @@ package io.consenso.spi;
 import io.consenso.Internal;
 import java.util.Optional;
 
-/** Tells whether a memory budget gives less than an option asks for. */
+/**
+ * Tells whether a memory budget gives less than an option asks for.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class BudgetCut {
     /** One queue gets this much of a share. */
     public static final double QUEUE_PART = 7.0 / 9;

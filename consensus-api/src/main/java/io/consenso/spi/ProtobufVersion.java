@@ -14,8 +14,11 @@ import java.util.jar.Manifest;
  * Checks the version of Protocol Buffers, which the application may have chosen. With an unsupported one, some message
  * would fail to link much later. The check looks for classes, because a jar with all dependencies has lost the versions.
  * It demands only classes that the generated code refers to, because a minimized jar lacks the others.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class ProtobufVersion {
     private static final String PACKAGE = "com/google/protobuf/";
 

@@ -23,8 +23,11 @@ import org.jspecify.annotations.Nullable;
  * What application code finds on its thread: one context class loader, a clear interrupt flag, and nothing that a
  * caller of the library has passed on. Threads serve many groups and applications in turn, so without this class the
  * same log could give different states.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class Surroundings {
     private static final Surroundings LIBRARY = new Surroundings(Surroundings.class.getClassLoader());
 

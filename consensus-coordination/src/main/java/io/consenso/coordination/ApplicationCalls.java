@@ -9,8 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** Calls listeners and completes futures, so that what one of them throws or leaves on the thread reaches no other. */
+/**
+ * Calls listeners and completes futures, so that what one of them throws or leaves on the thread reaches no other.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class ApplicationCalls {
     private static final Logger LOG = ForeignText.logger(ApplicationCalls.class);
 

@@ -7,8 +7,13 @@ import io.consenso.PeerId;
 import java.util.Comparator;
 import java.util.List;
 
-/** The total order of process names that the algorithms need. Shorter names come first, so p2 comes before p10. */
+/**
+ * The total order of process names that the algorithms need. Shorter names come first, so p2 comes before p10.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class PeerOrder {
     /** Compares by length, then alphabetically. */
     public static final Comparator<PeerId> BY_NAME =

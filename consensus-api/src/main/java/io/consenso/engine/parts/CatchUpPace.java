@@ -11,8 +11,11 @@ import java.util.List;
  * loop lane and network, so they are sent in short steps.
  *
  * <p>The limit is 32 MiB per second plus twice the speed at which the log grows. So the member always gains on the log.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class CatchUpPace {
     private static final long NANOS_PER_BYTE = 30;
     private static final long STEP_BYTES = 128 << 10;

@@ -10,8 +10,11 @@ import java.util.random.RandomGenerator;
  *
  * <p>Elections back off while answers or timers are late, because more attempts would only add to the load. Silence is
  * no such sign, so a group elects a leader soon after a partition ends.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class ElectionDelays {
     private static final int DOUBLINGS_MAX = 3;
 

@@ -9,8 +9,11 @@ import io.consenso.spi.Entry;
 /**
  * Creates log entries from the values in a message header and the payloads that follow the header. The payloads are
  * slices and are not copied. Throws {@link IllegalArgumentException} if the data is invalid.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class EntryReader {
     private final Bytes payloads;
     private int start;

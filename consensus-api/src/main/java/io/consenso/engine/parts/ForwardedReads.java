@@ -14,8 +14,11 @@ import java.util.OptionalLong;
  * Tracks the reads for which a follower asks the leader (Raft dissertation, section 6.4). All reads since the last
  * request share the next one. The first request number is random, so that a reply to an old request, sent before a
  * restart or to a previous leader, does not match a new request.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class ForwardedReads {
     private final Outbox<?> outbox;
     private final Map<Long, Asked> asked = new LinkedHashMap<>();

@@ -18,8 +18,10 @@ import java.util.List;
  *
  * @param header the encoded message without the payloads
  * @param payloads the concatenated payloads; {@link EntryReader} splits them
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public record HeaderedFrame(Bytes header, Bytes payloads) {
     /** Encodes a frame. The header must contain the lengths of the payloads. */
     public static Frame encode(byte[] header, List<Entry> entries) {

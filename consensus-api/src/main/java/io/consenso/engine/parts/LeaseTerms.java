@@ -11,8 +11,10 @@ import java.util.OptionalDouble;
  *
  * @param clockDriftMax the bound on the drift of the clocks, or empty if the group uses no leases
  * @param electionTimeout the election timeout of the engine
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public record LeaseTerms(OptionalDouble clockDriftMax, Duration electionTimeout) {
     /** Throws {@link IllegalArgumentException} if the bound cannot work. */
     public LeaseTerms {

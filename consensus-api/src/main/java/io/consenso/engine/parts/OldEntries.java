@@ -8,8 +8,11 @@ import io.consenso.Internal;
  * Tells a leader which of its entries are older than a heartbeat interval. A voter that has not stored them is late. As
  * long as the voters with data are not late, a witness receives only what all of them have. Otherwise, if the leader
  * failed, the witness could have entries that the others lack, and would prevent their election.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class OldEntries {
     private final long intervalNanos;
     private long last;

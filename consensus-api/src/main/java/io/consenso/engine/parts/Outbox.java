@@ -17,8 +17,10 @@ import java.util.List;
  * {@code take} method returns the collected items as an immutable list and removes them.
  *
  * @param <M> the engine's message type
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class Outbox<M> {
     private final ArrayList<Send<M>> now = new ArrayList<>();
     private final ArrayList<Send<M>> afterPersist = new ArrayList<>();

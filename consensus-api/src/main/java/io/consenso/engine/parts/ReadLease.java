@@ -10,8 +10,11 @@ import java.util.function.LongSupplier;
  * The lease of a leader. While it is valid, no other replica commits entries, so the leader answers reads without
  * messages. Each numbered round that a quorum answers extends the lease: a heartbeat in Multi-Paxos, a log entry in
  * Raft. The lease lasts from the time when that round was sent, because the voters answered later.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class ReadLease {
     private final long durationNanos;
     private final LongSupplier clock;

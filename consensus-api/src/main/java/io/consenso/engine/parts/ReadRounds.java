@@ -21,8 +21,11 @@ import java.util.function.LongSupplier;
  *
  * <p>The acknowledgement of an entry that was created after a round started also answers that round. Such
  * acknowledgements keep a leader in office, so it must not depend on heartbeats alone for its reads.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class ReadRounds {
     /** A new round may start before the previous one is confirmed. The limit makes reads share rounds under load. */
     private static final int OPEN_ROUNDS_MAX = 2;

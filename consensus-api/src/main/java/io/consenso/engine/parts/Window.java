@@ -4,8 +4,13 @@ package io.consenso.engine.parts;
 
 import io.consenso.Internal;
 
-/** Counts the messages or entries that were sent but are not confirmed yet, and their total size. */
+/**
+ * Counts the messages or entries that were sent but are not confirmed yet, and their total size.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class Window {
     private long[] indexes = new long[16];
     private long[] sizes = new long[16];

@@ -14,8 +14,11 @@ import java.util.Map;
  * <p>A voter catches up from the moment when it stores entries that are {@linkplain OldEntries old}. The witnesses then
  * receive one entry for every two that it stores, and at least four entries per election timeout. This ends when the
  * voter stores an entry in time, does not answer, or stores nothing for one to ten election timeouts.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class WitnessPace {
     private static final int WAIT_TIMEOUTS_MAX = 10;
     private static final int ENTRIES_PER_TIMEOUT_MIN = 4;

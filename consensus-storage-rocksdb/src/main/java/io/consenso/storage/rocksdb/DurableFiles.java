@@ -20,8 +20,13 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** File operations whose result survives a power failure. An interrupt does not disturb them. */
+/**
+ * File operations whose result survives a power failure. An interrupt does not disturb them.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class DurableFiles {
     private DurableFiles() {}
 

@@ -24,8 +24,11 @@ import java.util.function.Consumer;
 /**
  * Removes groups from a closed storage without destroying their data. All groups share the log, so the whole log is
  * copied first. The copy is a storage that {@link ReadOnlyStorage} opens. It lacks the snapshots of the other groups.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class GroupRemoval {
     private final Path directory;
     private final Path aside;

@@ -18,8 +18,11 @@ import org.rocksdb.RocksDB;
 /**
  * Loads the native library of RocksDB. RocksDB unpacks it into a new temporary file and deletes this only at a normal
  * exit, so each killed process would leave 17 MB. {@link NativeUnpacker} deletes it as soon as it is loaded.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class NativeLibrary {
     private static final RocksDB.Version OLDEST = new RocksDB.Version((byte) 10, (byte) 2, (byte) 1);
 

@@ -29,8 +29,10 @@ import java.util.zip.CRC32C;
  * @param isFollowed whether a record begins at any byte after the unreadable part
  * @param hangsRocksDb whether the unreadable part has the type of a piece of a recycled file. RocksDB then reads it
  *     again for ever, so the file must not be passed to RocksDB
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public record RecordFile(
         Path path,
         long size,

@@ -24,8 +24,10 @@ import java.util.Optional;
  * @param self the owner, unless the identity file is damaged
  * @param groups the groups that were found and were not removed
  * @param isComplete whether there are no other groups. False if none was found, or if the lost records could hold one
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public record Remains(Optional<PeerId> self, List<Group> groups, boolean isComplete) {
     /** Copies the list. */
     public Remains {

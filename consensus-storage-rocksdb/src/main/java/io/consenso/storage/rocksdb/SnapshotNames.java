@@ -20,8 +20,11 @@ import java.util.Locale;
 /**
  * Names, lists and opens snapshot files. New names are ASCII. Builds up to 0.2 write the digits of their locale in
  * the file name encoding of their process, and this process may have another one.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class SnapshotNames {
     private static final String SUFFIX = ".snapshot";
     private static final int DIGITS = 20;

@@ -16,8 +16,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/** Reads what engines have written to the disks of whole replicas. */
+/**
+ * Reads what engines have written to the disks of whole replicas.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class DurableLogs {
     /** The field of the runtime's hard state that contains the engine's hard state. */
     private static final int ENGINE_FIELD = 1;

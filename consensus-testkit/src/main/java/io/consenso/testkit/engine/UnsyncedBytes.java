@@ -18,8 +18,10 @@ import java.util.Map;
  * wants to write minus those that are durable.
  *
  * @param <M> the engines' messages
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class UnsyncedBytes<M> implements EngineObserver<M> {
     private final long bytesMax;
     private final Map<PeerId, Unsynced> replicas = new HashMap<>();

@@ -26,8 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds files, views, events and timers to registers of any style of replication. With effects, commands emit their text. In
  * the active style, some also set or cancel timers that repeat them, and some throw after their effects.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public abstract class FeaturedRegisters {
     private static final int TIMERS_PER_KEY = 3;
     private static final int DELAY_MILLIS_BITS = 16;

@@ -18,8 +18,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Drives the features of a state as a replica does, but without one. Throws {@link UncheckedIOException}. */
+/**
+ * Drives the features of a state as a replica does, but without one. Throws {@link UncheckedIOException}.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class Standalone implements AutoCloseable {
     private static final int PARTS_MAX = 100_000;
     private static final int ROWS_PER_PART = 100;

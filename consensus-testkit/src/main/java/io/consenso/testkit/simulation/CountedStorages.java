@@ -26,8 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica counts a storage when its engine gets a vote or an acknowledgement from it, when it campaigns or leads as a
  * voter, and when it has stored the storage for a founder whose id the membership lacks.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class CountedStorages {
     private final Consumer<String> violations;
     private final Map<PeerId, Count> founders = new HashMap<>();

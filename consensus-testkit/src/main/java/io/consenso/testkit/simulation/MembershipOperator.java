@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * other change: a request whose outcome is unknown can take effect much later.
  *
  * <p>It never requests voters that could not decide without the damaged disks.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class MembershipOperator {
     private static final Duration INTERVAL = Duration.ofMillis(100);
 

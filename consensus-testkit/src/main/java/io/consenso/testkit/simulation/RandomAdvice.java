@@ -8,8 +8,13 @@ import io.consenso.spi.Storage.CompactionAdvice;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Lets the simulated storages advise at random to compact their logs. No advice may do harm, however bad it is. */
+/**
+ * Lets the simulated storages advise at random to compact their logs. No advice may do harm, however bad it is.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class RandomAdvice {
     private final RandomGenerator random;
     private final int writesPerAdvice;

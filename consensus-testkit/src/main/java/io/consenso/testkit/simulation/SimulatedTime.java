@@ -5,8 +5,13 @@ package io.consenso.testkit.simulation;
 import io.consenso.Internal;
 import java.util.random.RandomGenerator;
 
-/** Calculates with durations in nanoseconds. */
+/**
+ * Calculates with durations in nanoseconds.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class SimulatedTime {
     private SimulatedTime() {}
 

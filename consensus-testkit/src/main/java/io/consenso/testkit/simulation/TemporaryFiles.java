@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A temporary directory that is created at its first use. It is in the directory that the system property {@code
  * consenso.files} names, or else in {@code java.io.tmpdir}. The methods throw {@link UncheckedIOException}.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class TemporaryFiles implements AutoCloseable {
     private @Nullable Path root;
     private int paths;

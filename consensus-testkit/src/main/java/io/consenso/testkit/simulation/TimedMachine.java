@@ -17,8 +17,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A state machine whose calls take as long as its node says. They block the calling lane. */
+/**
+ * A state machine whose calls take as long as its node says. They block the calling lane.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public abstract class TimedMachine {
     private final SimulatedNode node;
     private final ReplicatedState machine;

@@ -33,8 +33,11 @@ import org.slf4j.Logger;
  *
  * <p>The copy cuts off a torn write of the old database, checks every checksum and count, and drops an unfinished
  * fetch.
+ *
+ * @hidden
  */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class Migration {
     private static final Logger LOG = ForeignText.logger(Migration.class);
 

@@ -6,8 +6,13 @@ import io.consenso.Internal;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
 
-/** A reason against a migration whose kind is known. */
+/**
+ * A reason against a migration whose kind is known.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class MigrationException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class PublicApiTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern TYPE = Pattern.compile("io/consenso/(?!examples/)[\\w/$]+");
-    private static final Pattern HIDDEN = Pattern.compile("(?s)\\* @hidden.*?\\*/.*?\\bpublic [^(]*?(\\w+)\\(");
+    private static final Pattern HIDDEN = Pattern.compile("(?s) {5}\\* @hidden.*?\\*/.*?\\bpublic [^(]*?(\\w+)\\(");
 
     @Test
     void theServerUsesOnlyPublicApi() throws IOException {

@@ -15,8 +15,13 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Reads switches before the properties are bound. For {@code @ConditionalOnProperty}, all but "false" would be on. */
+/**
+ * Reads switches before the properties are bound. For {@code @ConditionalOnProperty}, all but "false" would be on.
+ *
+ * @hidden
+ */
 @Internal
+@SuppressWarnings("InvalidBlockTag")
 public final class Switches {
     private static final Logger LOG = ForeignText.logger(Switches.class);
 

@@ -31,7 +31,7 @@ class LoggersTest {
         assertThat(withOwnLogger).containsExactlyInAnyOrder("ForeignText.java", "PodAddresses.java");
     }
 
-    private static List<Path> sourceFolders() throws IOException {
+    static List<Path> sourceFolders() throws IOException {
         try (Stream<Path> top = Files.list(Page.ROOT);
                 Stream<Path> integrations = Files.list(Page.ROOT.resolve("integrations"))) {
             return Stream.concat(top, integrations)
