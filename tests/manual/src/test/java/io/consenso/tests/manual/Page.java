@@ -52,11 +52,20 @@ record Page(String name, String text) {
         }
     }
 
-    /** Returns the pages at the root, those of the examples and all pages below docs. */
+    /** Returns the pages at the root, those of the main modules and the examples, and all pages below docs. */
     static List<Page> all() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
                 Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            Stream<Path> readmes = Stream.of("examples", "examples/jobs", "examples/etcd-server", "lab")
+            Stream<Path> readmes = Stream.of(
+                            "consensus-api",
+                            "consensus-paxos",
+                            "consensus-raft",
+                            "consensus-storage-rocksdb",
+                            "consensus-transport-netty",
+                            "examples",
+                            "examples/jobs",
+                            "examples/etcd-server",
+                            "lab")
                     .map(folder -> ROOT.resolve(folder).resolve("README.md"));
             return Stream.concat(Stream.concat(top, docs), readmes)
                     .map(file -> ROOT.relativize(file).toString().replace('\\', '/'))
