@@ -67,7 +67,6 @@ public final class ClockRounds extends LoopTask {
     /** An answer to an older question does not count. */
     private final long answerNanosMax;
 
-    private final Map<PeerId, Boolean> supportsReadings = new HashMap<>();
     private final Map<PeerId, Answer> answers = new HashMap<>();
     private boolean isOpen;
     private long openedAtNanos = NEVER;
@@ -181,7 +180,7 @@ public final class ClockRounds extends LoopTask {
         askAtNanos = nowNanos + waitNanos;
         boolean hasGroupVersion = Format.CLOCK_READINGS.isPartOf(loop.apply().version());
         for (PeerId voter : members.voters()) {
-            if (isAwaited(voter) && (hasGroupVersion || supportsReadings.containsKey(voter))) {
+            if (isAwaited(voter) && (hasGroupVersion || loop.peers().of(voter).supports(Format.CLOCK_READINGS))) {
                 send(voter, ClockReading.newBuilder().setAskedAtNanos(nowNanos));
             }
         }
@@ -191,7 +190,7 @@ public final class ClockRounds extends LoopTask {
         return !voter.equals(context.self())
                 && !answers.containsKey(voter)
                 && Format.CLOCK_READINGS.isPartOf(context.version())
-                && supportsReadings.getOrDefault(voter, true);
+                && !loop.peers().of(voter).lacks(Format.CLOCK_READINGS);
     }
 
     private void send(PeerId to, ClockReading.Builder message) {
@@ -277,18 +276,10 @@ public final class ClockRounds extends LoopTask {
         }
     }
 
-    /** Records the version that a peer has reported. An older build would log a question as an invalid frame. */
+    /** A question may have waited for the version of the peer, because an older build would log it as an invalid frame. */
     @Override
-    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
-        if (!isOtherStorage && supportsReadings.put(from, Format.CLOCK_READINGS.isPartOf(envelope.version())) == null) {
-            askAtNanos = Long.MIN_VALUE;
-        }
-    }
-
-    /** Forgets the version of a peer, because it may return with another build. */
-    @Override
-    protected void onDisconnect(PeerId peer, long nowNanos) {
-        supportsReadings.remove(peer);
+    protected void onNewPeer() {
+        askAtNanos = Long.MIN_VALUE;
     }
 
     @Override

@@ -14,13 +14,11 @@ import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.space.DiskSpace;
-import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.PeerFlag;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -31,11 +29,6 @@ import java.util.function.BooleanSupplier;
  * many groups are awake. In a sleeping group, it counts until its connection ends.
  */
 public final class FailureTolerance extends LoopTask implements EnvelopeFields {
-    /**
-     * The sender knows no leader, has not caught up after a start or a snapshot, may have diverged, or cannot serve.
-     */
-    public static final int UNFIT = 4;
-
     private static final int SILENT_TIMEOUTS = 3;
 
     private final ReplicaContext context;
@@ -44,19 +37,8 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     private final DiskSpace space;
     private final ServingAbility ability;
     private final BooleanSupplier isSound;
-    private final Map<PeerId, Report> reports = new ConcurrentHashMap<>();
     private boolean isFit;
     private volatile int tolerated;
-
-    /**
-     * What a peer has said about itself.
-     *
-     * @param isOld whether the peer reports a version of the library that lacks {@link Format#MEMBER_CALLS}
-     * @param heardAt on the clock of the engine
-     * @param firstNanos when the first of the frames in a row with this value of {@code isFit} arrived
-     * @param lastNanos when the last of them reached this task
-     */
-    private record Report(boolean isFit, boolean isOld, long heardAt, long firstNanos, long lastNanos) {}
 
     /**
      * Creates the task.
@@ -81,8 +63,7 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
 
     /** Returns whether the peer is known to have an older build, or to be held at its version. Any thread. */
     public boolean isOld(PeerId peer) {
-        Report report = reports.get(peer);
-        return report != null && report.isOld();
+        return loop.peers().of(peer).lacks(Format.MEMBER_CALLS);
     }
 
     /**
@@ -95,11 +76,11 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
         List<PeerId> fit = new ArrayList<>();
         int answering = members.isVoter(context.self()) ? 1 : 0;
         for (PeerId voter : members.voters()) {
-            Report report = reports.get(voter);
-            if (report != null && report.heardAt() >= heardSince) {
+            if (loop.peers().isHeardSince(voter, heardSince)) {
                 answering++;
-                long reportedNanos = report.lastNanos() - Math.max(report.firstNanos(), sinceNanos);
-                if (report.isFit() && reportedNanos >= fitNanos && !members.isWitness(voter) && !space.isLow(voter)) {
+                if (loop.peers().of(voter).fitNanosAfter(sinceNanos) >= fitNanos
+                        && !members.isWitness(voter)
+                        && !space.isLow(voter)) {
                     fit.add(voter);
                 }
             }
@@ -110,7 +91,7 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     /** An older build would take the flag for a lack of space, and use no lease meanwhile. */
     @Override
     public int flagsFor(PeerId to) {
-        return isFit || isOld(to) ? 0 : UNFIT;
+        return PeerFlag.UNFIT.bitIf(!isFit && !isOld(to));
     }
 
     @Override
@@ -122,24 +103,6 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     @Override
     protected long dueAt(long nowNanos) {
         return loop.clock().nextSampleAt(nowNanos);
-    }
-
-    /** Records the report in a frame. An agreement to sleep counts too, because it requires the whole log. */
-    @Override
-    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
-        if (!isOtherStorage && (envelope.kind() == Envelope.Kind.ENGINE || envelope.kind() == Envelope.Kind.ASLEEP)) {
-            boolean isOld = !Format.MEMBER_CALLS.isPartOf(envelope.version());
-            boolean isPeerFit = (envelope.disks().space() & UNFIT) == 0;
-            Report last = reports.get(from);
-            long first = last != null && last.isFit() == isPeerFit ? last.firstNanos() : nowNanos;
-            reports.put(from, new Report(isPeerFit, isOld, loop.clock().time(nowNanos), first, nowNanos));
-            activate();
-        }
-    }
-
-    @Override
-    protected void onDisconnect(PeerId peer, long nowNanos) {
-        reports.remove(peer);
     }
 
     @Override
@@ -174,10 +137,8 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
         if (voter.equals(context.self())) {
             return isFit;
         }
-        Report report = reports.get(voter);
-        return report != null
-                && report.isFit()
-                && Math.max(report.heardAt(), loop.peers().heardAt(voter)) >= heardSince
+        return loop.peers().of(voter).isFit()
+                && loop.peers().isHeardSince(voter, heardSince)
                 && !pacing.isSilent(voter);
     }
 }

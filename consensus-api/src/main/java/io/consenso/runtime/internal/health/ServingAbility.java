@@ -8,16 +8,16 @@ import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.PeerFlag;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides whether this replica can serve, and learns the same about its peers. A replica cannot serve while a write or a
- * step of the apply lane has lasted for {@link ReplicaContext#HANGING_NANOS}, or while its owner has suspended it.
+ * Decides whether this replica can serve. It cannot while a write or a step of the apply lane has lasted
+ * for {@link ReplicaContext#HANGING_NANOS}, or while its owner has suspended it.
  *
  * <p>Such a replica still votes. But the engines avoid it as leader, {@link FailureTolerance} does not count it, and
  * {@link HangingLeader} replaces it.
@@ -25,15 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Loop lane only, unless a method says otherwise.
  */
 public final class ServingAbility extends LoopTask implements EnvelopeFields {
-    /** Unlike {@link FailureTolerance#UNFIT}, it is not set for a replica that only catches up or is in a dispute. */
-    private static final int CANNOT_SERVE = 0x80;
-
     private final ReplicaContext context;
-    private final Set<PeerId> unable = new HashSet<>();
-
-    /** The peers that understand the flag. An older build would take it for a slow clock. */
-    private final Set<PeerId> readers = new HashSet<>();
-
     private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
 
     /** How much longer than other steps a snapshot or a codec may take: until requests time out behind it. */
@@ -44,7 +36,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
 
     private long suspendedSince = NEVER;
     private volatile boolean isAsleep;
-    private boolean hasChanged;
+    private boolean isAble = true;
     private boolean isStateHanging;
 
     public ServingAbility(ReplicaLoop<?> loop) {
@@ -107,7 +99,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
 
     /** Returns false if the member is known to be unable to serve. */
     public boolean canServe(PeerId member) {
-        return !unable.contains(member);
+        return member.equals(context.self()) ? isAble : loop.peers().of(member).canServe();
     }
 
     /** Returns false if leadership should not go to the member. */
@@ -118,12 +110,12 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     /** A hand-over between suspended replicas costs clients nothing, and the removal of a leader needs one. */
     private boolean acceptsAnyLeader() {
         return suspendedSince != NEVER
-                && loop.progress().leader().filter(unable::contains).isPresent();
+                && loop.progress().leader().filter(leader -> !canServe(leader)).isPresent();
     }
 
     @Override
     public int flagsFor(PeerId to) {
-        return !canServe(context.self()) && readers.contains(to) ? CANNOT_SERVE : 0;
+        return PeerFlag.CANNOT_SERVE.bitIf(!isAble && loop.peers().of(to).supports(Format.CANNOT_SERVE));
     }
 
     /** A suspension or a hanging state keeps the group awake. A disk does not, because all groups of the node share it. */
@@ -132,7 +124,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
         if (isStateHanging || suspendedSince != NEVER) {
             return State.BUSY;
         }
-        return canServe(context.self()) && !hasChanged ? State.IDLE : State.WATCHING;
+        return isAble ? State.IDLE : State.WATCHING;
     }
 
     @Override
@@ -142,42 +134,16 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     }
 
     @Override
-    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
-        if (!isOtherStorage && envelope.kind() == Envelope.Kind.ENGINE) {
-            record(from, (envelope.disks().space() & CANNOT_SERVE) == 0);
-            if (Format.CANNOT_SERVE.isPartOf(envelope.version())) {
-                readers.add(from);
-            } else {
-                readers.remove(from);
-            }
-        } else if (!isOtherStorage && envelope.kind() == Envelope.Kind.ASLEEP) {
-            // A sleeping peer would not report that its disk has recovered.
-            record(from, true);
-        }
-    }
-
-    @Override
-    protected void onDisconnect(PeerId peer, long nowNanos) {
-        readers.remove(peer);
-        record(peer, true);
-    }
-
-    private void record(PeerId member, boolean canServe) {
-        if (canServe ? unable.remove(member) : unable.add(member)) {
-            hasChanged = true;
-            loop.activateAll();
-        }
-    }
-
-    @Override
     protected void beforeProposals(long nowNanos) {
         isStateHanging = isStateHanging(nowNanos);
-        record(context.self(), suspendedSince == NEVER && !isStateHanging && !isDiskHanging(nowNanos));
-        // Also without a change, because the engine may be new.
-        if (hasChanged || !unable.isEmpty()) {
-            hasChanged = false;
-            loop.engine().avoidAsLeaders(acceptsAnyLeader() ? Set.of() : Set.copyOf(unable));
+        if (isAble != (suspendedSince == NEVER && !isStateHanging && !isDiskHanging(nowNanos))) {
+            isAble = !isAble;
+            loop.activateAll();
         }
+        Set<PeerId> avoided =
+                new HashSet<>(loop.progress().membership().members().keySet());
+        avoided.removeIf(this::mayTakeOver);
+        loop.engine().avoidAsLeaders(avoided);
     }
 
     /** No heartbeat runs the loop of a sleeping replica, so the work of its apply lane needs a timer. */

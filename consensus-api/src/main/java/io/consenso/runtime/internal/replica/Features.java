@@ -121,7 +121,7 @@ final class Features {
             clientNotices = new ClientNotices(loop);
             repairs = new Repairs<>(loop, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
-            var versions = new VersionAgreement(context, migrations::loggable, isFounding);
+            var versions = new VersionAgreement(context, loop.peers(), migrations::loggable, isFounding);
             members = new MembershipChanges(loop, bootstrap, versions, repairs::takeOver);
             versionProposals =
                     new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);

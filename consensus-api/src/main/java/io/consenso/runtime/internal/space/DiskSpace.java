@@ -13,11 +13,9 @@ import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.GroupSpace;
-import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.PeerFlag;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,12 +24,6 @@ import java.util.Optional;
  * Loop lane only, except {@link #refusal}.
  */
 public final class DiskSpace extends LoopTask implements EnvelopeFields {
-    /** The sender has too little space. */
-    private static final int LOW = 1;
-
-    /** The sender leads, and too few voters have space. */
-    private static final int REFUSING = 2;
-
     private static final long HAND_OVER_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** Followers do not hear each other, so a new leader waits this long for the flags of the other voters. */
@@ -44,10 +36,6 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     private final Holds.Hold proposals;
     private final Holds.Hold leaseReads;
 
-    /** The last flags of each peer that is connected. */
-    private final Map<PeerId, Byte> flags = new HashMap<>();
-
-    private boolean isReported;
     private boolean isRefusing;
     private long handOverAtNanos = Long.MIN_VALUE;
     private int handOvers;
@@ -81,36 +69,21 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
 
     @Override
     public int flagsFor(PeerId to) {
-        return (disk.isLow() ? LOW : 0) | (isRefusing ? REFUSING : 0);
-    }
-
-    @Override
-    protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
-        if (!isOtherStorage && envelope.kind() == Envelope.Kind.ENGINE) {
-            byte reported = (byte) (envelope.disks().space() & (LOW | REFUSING));
-            flags.put(from, reported);
-            if (reported != 0) {
-                isReported = true;
-                activate();
-            }
-        }
-    }
-
-    @Override
-    protected void onDisconnect(PeerId peer, long nowNanos) {
-        flags.remove(peer);
+        return PeerFlag.LOW_SPACE.bitIf(disk.isLow()) | PeerFlag.REFUSING.bitIf(isRefusing);
     }
 
     private boolean isEnoughEverywhere() {
-        return !isReported && !disk.isLow();
+        return !disk.isLow()
+                && !loop.peers().anyReports(PeerFlag.LOW_SPACE)
+                && !loop.peers().anyReports(PeerFlag.REFUSING);
     }
 
     public boolean isLow(PeerId peer) {
-        return peer.equals(self) ? disk.isLow() : has(peer, LOW);
+        return peer.equals(self) ? disk.isLow() : has(peer, PeerFlag.LOW_SPACE);
     }
 
-    private boolean has(PeerId peer, int flag) {
-        return (flags.getOrDefault(peer, (byte) 0) & flag) != 0;
+    private boolean has(PeerId peer, PeerFlag flag) {
+        return loop.peers().of(peer).reports(flag);
     }
 
     /** Returns why this replica refuses new commands, if it does. Any thread. */
@@ -145,11 +118,11 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         if (isEnoughEverywhere() && refusal.isEmpty()) {
             return;
         }
-        isReported = flags.values().stream().anyMatch(reported -> reported != 0);
         Membership members = progress.membership();
         List<PeerId> low = members.voters().stream().filter(this::isLow).toList();
         List<PeerId> usable = members.voters().stream()
-                .filter(voter -> !low.contains(voter) && (voter.equals(self) || flags.containsKey(voter)))
+                .filter(voter -> !low.contains(voter)
+                        && (voter.equals(self) || loop.peers().of(voter).hasFlags()))
                 .toList();
         boolean isLeader = progress.role() == Role.LEADER;
         int quorum = protocol.writeQuorum(members);
@@ -157,7 +130,9 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
                 nowNanos - epochAtNanos < ANSWER_NANOS ? members.voters().size() - low.size() : usable.size();
         isRefusing = isLeader && !low.isEmpty() && mayHaveSpace < quorum;
         disk.setRefusing(isRefusing
-                || progress.leader().filter(leader -> has(leader, REFUSING)).isPresent());
+                || progress.leader()
+                        .filter(leader -> has(leader, PeerFlag.REFUSING))
+                        .isPresent());
         refusal = refusal(progress, low);
         if (isLeader && low.contains(self) && usable.size() >= quorum && nowNanos >= handOverAtNanos) {
             handOverAtNanos = nowNanos + HAND_OVER_PAUSE_NANOS;
@@ -170,7 +145,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
             return Optional.of("the disks of " + low + " are nearly full; free some space there");
         }
         return progress.leader()
-                .filter(leader -> has(leader, REFUSING))
+                .filter(leader -> has(leader, PeerFlag.REFUSING))
                 .map(leader -> "the disks of too many voters are nearly full; the leader " + leader + " knows which")
                 .or(() -> disk.isLow()
                         ? Optional.of("the disk of " + self + " is nearly full; free some space or use another replica")

@@ -39,7 +39,6 @@ final class RaiseRequests {
         if (waiting.isEmpty()) {
             // A member may have fallen silent since its last report.
             versions.forgetFlags();
-            loop.peers().recheckAll();
             untilNanos = context.host().nanoTime()
                     + loop.clock().stretch(REPORT_TIMEOUTS * loop.setup().timeoutNanos());
         }

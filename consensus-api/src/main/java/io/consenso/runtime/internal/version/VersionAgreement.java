@@ -5,9 +5,10 @@ package io.consenso.runtime.internal.version;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
-import io.consenso.runtime.internal.health.FailureTolerance;
+import io.consenso.runtime.internal.core.loop.Peers;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.PeerFlag;
 import io.consenso.runtime.internal.wire.SupportedVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,13 +31,10 @@ import java.util.function.UnaryOperator;
  * command, even if a founder is slow or has failed since.
  */
 public final class VersionAgreement {
-    /** The flag of a sender that lets the version rise only at the request of the operator. */
-    static final int MANUAL = 8;
-
     private final PeerId self;
     private final Version own;
     private final UnaryOperator<Version> loggable;
-    private final Map<PeerId, Version> supported = new HashMap<>();
+    private final Peers reports;
 
     private final Map<PeerId, Version> ofFounders = new HashMap<>();
     private boolean isFounding;
@@ -51,8 +49,9 @@ public final class VersionAgreement {
     private boolean isPreparing;
     private Predicate<Version> preparation = raised -> true;
 
-    /** The flags in the last frame of each peer's engine, if the build with the reported version has sent one. */
-    private final Map<PeerId, Integer> flags = new HashMap<>();
+    // The first rounds whose reports count.
+    private long versionsRound;
+    private long flagsRound;
 
     private boolean awaitsReplay;
 
@@ -63,8 +62,10 @@ public final class VersionAgreement {
      * @param loggable lowers a version that all members support to one that may be logged
      * @param isFounding whether the replica starts with an empty log
      */
-    public VersionAgreement(ReplicaContext context, UnaryOperator<Version> loggable, boolean isFounding) {
+    public VersionAgreement(
+            ReplicaContext context, Peers reports, UnaryOperator<Version> loggable, boolean isFounding) {
         this.isFounding = isFounding;
+        this.reports = reports;
         this.loggable = loggable;
         self = context.self();
         own = context.version();
@@ -72,11 +73,8 @@ public final class VersionAgreement {
         ofSilentFounder = oldest == 1 ? Version.FIRST : new Version(own.library(), oldest);
     }
 
-    /** Records the version that a peer has reported. */
+    /** Records the version that a peer has reported during the founding. */
     void heard(PeerId peer, Version version) {
-        if (!version.equals(supported.put(peer, version))) {
-            flags.remove(peer);
-        }
         if (isFounding) {
             ofFounders.put(peer, version);
         }
@@ -100,23 +98,26 @@ public final class VersionAgreement {
         ofFounders.clear();
     }
 
-    /** Records the flags in a frame of the engine. Call it after {@link #heard}. */
-    void heardFlags(PeerId peer, int reported) {
-        flags.put(peer, reported);
+    private Optional<Version> supported(PeerId peer) {
+        return reports.of(peer).versionSince(versionsRound);
+    }
+
+    private boolean hasFlags(PeerId peer) {
+        return reports.of(peer).hasFlagsSince(flagsRound);
     }
 
     void forgetFlags() {
-        flags.clear();
+        flagsRound = reports.beginRound();
     }
 
     /** Returns whether the build of the peer has replayed its log, without a suspected divergence. */
     private boolean isFit(PeerId peer) {
-        return (flags.getOrDefault(peer, FailureTolerance.UNFIT) & FailureTolerance.UNFIT) == 0;
+        return hasFlags(peer) && !reports.of(peer).reports(PeerFlag.UNFIT);
     }
 
-    /** Returns whether the peer may take {@link #MANUAL} for a lack of space, and cannot raise the version anyway. */
+    /** Returns whether the peer may take {@link PeerFlag#MANUAL} for a lack of space, and cannot raise the version anyway. */
     boolean misreadsFlags(PeerId peer, Version group) {
-        Version version = supported.get(peer);
+        Version version = supported(peer).orElse(null);
         return version != null && !Format.MEMBER_CALLS.isPartOf(version) && group.includes(version);
     }
 
@@ -127,22 +128,16 @@ public final class VersionAgreement {
 
     /** Forgets all reports. The peers that run report again with their next messages. */
     public void forgetReports() {
-        supported.clear();
-        flags.clear();
+        forgetFlags();
+        versionsRound = flagsRound;
     }
 
     /** Returns the peers without a report. */
     public Set<PeerId> silent(Set<PeerId> peers) {
         Set<PeerId> silent = new TreeSet<>(peers);
-        silent.removeAll(supported.keySet());
+        silent.removeIf(peer -> supported(peer).isPresent());
         silent.remove(self);
         return silent;
-    }
-
-    /** Forgets what a peer has reported, because it may return with another build. */
-    void disconnected(PeerId peer) {
-        supported.remove(peer);
-        flags.remove(peer);
     }
 
     /** Forgets everything. What a replica has heard before it leads can be old. */
@@ -192,15 +187,18 @@ public final class VersionAgreement {
         List<PeerId> others = membership.members().keySet().stream()
                 .filter(peer -> !peer.equals(self))
                 .toList();
-        if (!isNew && (isManual || others.stream().anyMatch(peer -> (flags.getOrDefault(peer, 0) & MANUAL) != 0))) {
+        if (!isNew
+                && (isManual
+                        || others.stream()
+                                .anyMatch(peer ->
+                                        hasFlags(peer) && reports.of(peer).reports(PeerFlag.MANUAL)))) {
             common = common.common(group.union(approved));
         }
         common = loggable.apply(common);
         // A member whose new build differs from the seals must still be able to go back.
         awaitsReplay = !isNew
                 && !reached.includes(common)
-                && !others.stream()
-                        .allMatch(peer -> Format.SEALS.isPartOf(group) ? isFit(peer) : flags.containsKey(peer));
+                && !others.stream().allMatch(peer -> Format.SEALS.isPartOf(group) ? isFit(peer) : hasFlags(peer));
         if (reached.includes(common) || awaitsReplay) {
             return Optional.empty();
         }
@@ -230,7 +228,7 @@ public final class VersionAgreement {
         members.addAll(joining.keySet());
         Map<PeerId, Version> builds = new TreeMap<>();
         for (PeerId peer : members) {
-            Version reported = ofFounders.getOrDefault(peer, supported.getOrDefault(peer, ofSilent));
+            Version reported = ofFounders.getOrDefault(peer, supported(peer).orElse(ofSilent));
             builds.put(peer, peer.equals(self) ? own : reported);
         }
         return builds;
@@ -247,7 +245,7 @@ public final class VersionAgreement {
         Version needed = newest.application() > group.application() ? new Version(1, newest.application()) : newest;
         List<String> obstacles = new ArrayList<>();
         builds.forEach((peer, build) -> {
-            if (!peer.equals(self) && !flags.containsKey(peer)) {
+            if (!peer.equals(self) && !hasFlags(peer)) {
                 obstacles.add(peer + " does not answer");
             } else if (!loggable.apply(build.common(newest)).includes(needed)) {
                 obstacles.add(peer + " only supports " + SupportedVersion.describe(build.common(newest)));
@@ -262,7 +260,7 @@ public final class VersionAgreement {
     public Optional<String> refusal(Version group, Set<PeerId> added) {
         Version needed = group.union(proposed);
         for (PeerId peer : added) {
-            Version version = supported.get(peer);
+            Version version = supported(peer).orElse(null);
             if (version == null) {
                 return Optional.of("the version of " + peer + " is unknown");
             } else if (!version.includes(needed)) {

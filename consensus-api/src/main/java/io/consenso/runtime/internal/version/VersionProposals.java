@@ -21,6 +21,7 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.internal.wire.PeerFlag;
 import io.consenso.runtime.proto.EntryHeader;
 import java.time.Duration;
 import java.util.Optional;
@@ -110,7 +111,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
 
     @Override
     public int flagsFor(PeerId to) {
-        return waitsForOperator() && !versions.misreadsFlags(to, apply.version()) ? VersionAgreement.MANUAL : 0;
+        return PeerFlag.MANUAL.bitIf(waitsForOperator() && !versions.misreadsFlags(to, apply.version()));
     }
 
     @Override
@@ -222,16 +223,8 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
     protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {
         if (!isOtherStorage) {
             versions.heard(from, envelope.version());
-            if (envelope.kind() == Envelope.Kind.ENGINE) {
-                versions.heardFlags(from, envelope.disks().space());
-            }
             activate();
         }
-    }
-
-    @Override
-    protected void onDisconnect(PeerId peer, long nowNanos) {
-        versions.disconnected(peer);
     }
 
     @Override

@@ -58,9 +58,9 @@ public record Envelope(
      *
      * @param ownCount its durable {@linkplain WriteCounts write count}
      * @param seenCount the highest write count that it has seen of the receiver's storage
-     * @param space the flags of {@link DiskSpace}, the package {@code health} and {@code VersionAgreement}
+     * @param flags the bits of {@link PeerFlag}
      */
-    public record Disks(long ownCount, long seenCount, byte space) {
+    public record Disks(long ownCount, long seenCount, byte flags) {
         static final Disks UNKNOWN = new Disks(0, 0, (byte) 0);
     }
 
@@ -151,7 +151,7 @@ public record Envelope(
         return prefix(kind, storageId, addressee, version, Disks.UNKNOWN, 0);
     }
 
-    /** Returns a prefix with the state of the sender. The slowdown and the flags for space share the last byte. */
+    /** Returns a prefix with the state of the sender. The slowdown and the flags share the last byte. */
     public static Bytes prefix(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown) {
         return prefix(
                 kind,
@@ -160,7 +160,7 @@ public record Envelope(
                 version,
                 disks.ownCount(),
                 disks.seenCount(),
-                lastByte(slowdown, disks.space()));
+                lastByte(slowdown, disks.flags()));
     }
 
     /** Does the same without objects for the arguments. */
@@ -182,8 +182,8 @@ public record Envelope(
     }
 
     /** Returns the last byte of a prefix. */
-    public static byte lastByte(int slowdown, byte space) {
-        return (byte) (slowdown << 4 | space);
+    public static byte lastByte(int slowdown, byte flags) {
+        return (byte) (slowdown << 4 | flags);
     }
 
     /** The fields of a prefix other than the write counts. They are the same in most frames of a sender. */

@@ -109,7 +109,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     /** Tells the tasks and the engine that a peer is gone. Loop lane. */
     public void disconnected(PeerId peer) {
         long now = context.host().nanoTime();
-        senders.recheckAll();
+        senders.disconnected(peer);
         loop.activateAll();
         tasks.all().forEach(task -> task.onDisconnect(peer, now));
         current.get().disconnected(peer);
@@ -184,6 +184,12 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private void showEnvelope(PeerId from, Envelope envelope) {
         long now = context.host().nanoTime();
         boolean isOther = peers.isOther(from, envelope.storageId());
+        if (!isOther && !senders.isKnown(from)) {
+            tasks.all().forEach(LoopTask::onNewPeer);
+        }
+        if (!isOther && senders.record(from, envelope, now, loop.tickedAt())) {
+            loop.activateAll();
+        }
         for (LoopTask task : tasks.all()) {
             task.onEnvelope(from, envelope, isOther, now);
         }

@@ -19,8 +19,9 @@ import java.time.Duration;
  *
  * <p>A task becomes active when it {@linkplain #announce announces} work, receives a frame, or reaches a deadline. All
  * tasks become active in the first run and after a rare event: a change of the role, the leader, the members or the
- * version, a refused proposal, a lost connection, a restored snapshot, or a disk that runs low. A task stays active
- * until its {@link #state} is idle. The events, whose names begin with {@code on}, also reach idle tasks.
+ * version, a refused proposal, a lost connection, news in {@link Peers}, a restored snapshot, or a disk that runs low. A
+ * task stays active until its {@link #state} is idle. The events, whose names begin with {@code on}, also
+ * reach idle tasks.
  *
  * <p>Loop lane only, unless a method says otherwise.
  */
@@ -136,6 +137,9 @@ public abstract class LoopTask {
      * @param isOtherStorage whether another storage counts under the name of the sender
      */
     protected void onEnvelope(PeerId from, Envelope envelope, boolean isOtherStorage, long nowNanos) {}
+
+    /** Runs when a peer reports for the first time since it has connected. */
+    protected void onNewPeer() {}
 
     /** Sees a frame that the {@link StorageFence} has refused. */
     protected void onUnknownSender(PeerId from, Envelope envelope) {}

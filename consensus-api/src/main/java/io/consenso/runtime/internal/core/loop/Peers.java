@@ -8,19 +8,27 @@ import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.log.PeerStorages;
 import io.consenso.runtime.internal.core.log.WriteCounts;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.PeerFlag;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the core remembers of each peer whose engine has spoken: its last envelope, and when it was heard. Loop lane only.
+ * Keeps what this replica knows about each peer: its reports, its last envelope, and when it was heard. A change of a
+ * report activates all tasks. Loop lane only, except {@link #of}.
  *
  * <p>Most envelopes of a peer differ from the previous one only in the write counts. They would pass the same checks and
  * tell the tasks nothing new, so they skip both. A task that forgets what an envelope has said, or waits for the next
  * frame, calls {@link #recheck}.
  */
 public final class Peers {
+    private static final PeerView UNKNOWN = new PeerView();
+
     private final PeerStorages storages;
+    private final Map<PeerId, PeerView> views = new ConcurrentHashMap<>();
     private Peer[] known = {};
+    private long round;
     private int revision;
 
     static final class Peer {
@@ -48,6 +56,46 @@ public final class Peers {
 
     Peers(PeerStorages storages) {
         this.storages = storages;
+    }
+
+    /** Returns what the peer has reported. Do not keep the result, because a new connection gets a new one. */
+    public PeerView of(PeerId id) {
+        return views.getOrDefault(id, UNKNOWN);
+    }
+
+    public boolean anyReports(PeerFlag flag) {
+        for (PeerView view : views.values()) {
+            if (view.reports(flag)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns a number that tells the reports from now on from the earlier ones. The first round is 0. */
+    public long beginRound() {
+        recheckAll();
+        return ++round;
+    }
+
+    boolean isKnown(PeerId id) {
+        return views.containsKey(id);
+    }
+
+    /** Records an accepted envelope, and returns whether it has news for the tasks. */
+    boolean record(PeerId from, Envelope envelope, long nowNanos, long engineNanos) {
+        return views.computeIfAbsent(from, id -> new PeerView()).record(envelope, round, nowNanos, engineNanos);
+    }
+
+    /** Forgets the reports of a peer, because it may return with another build. */
+    void disconnected(PeerId id) {
+        views.remove(id);
+        recheckAll();
+    }
+
+    /** Returns whether the peer is connected, and has taken part since this time on the {@link EngineClock}. */
+    public boolean isHeardSince(PeerId id, long engineNanos) {
+        return isKnown(id) && Math.max(of(id).heardAt, heardAt(id)) >= engineNanos;
     }
 
     /** Returns when the engine of the peer was last heard, on the {@link EngineClock}, or {@link Long#MIN_VALUE}. */
