@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.flow;
 
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates how long the state machine needs for one command of a sender. The apply lane writes, any thread reads. */
@@ -16,6 +17,7 @@ public final class ApplyCost {
     private double commands;
     private double totalNanos;
     private volatile long nanos = UNKNOWN;
+    private final AtomicLong spentNanos = new AtomicLong();
 
     /** Creates an estimate that is that of the fallback, or else 0, until the first command is applied */
     public ApplyCost(@Nullable ApplyCost fallback) {
@@ -32,6 +34,12 @@ public final class ApplyCost {
         commands += count;
         totalNanos += (double) tookNanos;
         nanos = (long) (totalNanos / commands);
+        spentNanos.setRelease(spentNanos.getPlain() + tookNanos);
+    }
+
+    /** Returns the time of all recorded commands together. */
+    public long spentNanos() {
+        return spentNanos.get();
     }
 
     public long nanos() {

@@ -16,8 +16,6 @@ import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.PeerFlag;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
@@ -64,28 +62,6 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     /** Returns whether the peer is known to have an older build, or to be held at its version. Any thread. */
     public boolean isOld(PeerId peer) {
         return loop.peers().of(peer).lacks(Format.MEMBER_CALLS);
-    }
-
-    /**
-     * Returns the voters with data that have been fit for this long after the given time, and still are. Returns none if
-     * too few voters answer for an election.
-     */
-    List<PeerId> successors(long sinceNanos, long fitNanos, long nowNanos) {
-        Membership members = loop.progress().membership();
-        long heardSince = loop.clock().time(nowNanos) - loop.setup().timeoutNanos();
-        List<PeerId> fit = new ArrayList<>();
-        int answering = members.isVoter(context.self()) ? 1 : 0;
-        for (PeerId voter : members.voters()) {
-            if (loop.peers().isHeardSince(voter, heardSince)) {
-                answering++;
-                if (loop.peers().of(voter).fitNanosAfter(sinceNanos) >= fitNanos
-                        && !members.isWitness(voter)
-                        && !space.isLow(voter)) {
-                    fit.add(voter);
-                }
-            }
-        }
-        return answering >= protocol.electionQuorum(members) ? fit : List.of();
     }
 
     /** An older build would take the flag for a lack of space, and use no lease meanwhile. */

@@ -2,17 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.health;
 
-import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.leadership.HandOverReason;
+import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.Style;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
 
 /**
  * Lets a leader whose state hangs hand over to a voter that does better. Without one it stays, because it still commits
@@ -32,13 +31,12 @@ import org.slf4j.Logger;
  * they know whether the others can do without it.
  */
 public final class HangingLeader extends LoopTask {
-    private static final Logger LOG = ForeignText.logger(HangingLeader.class);
     private static final long REPORT_NANOS_MIN = Duration.ofSeconds(1).toNanos();
     private static final long RESET_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long GRACE_NANOS_MAX = Duration.ofHours(1).toNanos();
 
     private final ServingAbility ability;
-    private final FailureTolerance tolerance;
+    private final LeadershipTransfer transfer;
     private final long firstGraceNanos;
     private long graceNanos;
     private long resetAt = Long.MIN_VALUE;
@@ -49,14 +47,10 @@ public final class HangingLeader extends LoopTask {
     /** The last leader that was replaced while it hung, until it recovers or leaves. */
     private Optional<PeerId> predecessor = Optional.empty();
 
-    private long retryAt = Long.MIN_VALUE;
-    private int attempts;
-    private boolean hasAsked;
-
-    public HangingLeader(ReplicaLoop<?> loop, ServingAbility ability, FailureTolerance tolerance) {
+    public HangingLeader(ReplicaLoop<?> loop, ServingAbility ability, LeadershipTransfer transfer) {
         super(loop);
         this.ability = ability;
-        this.tolerance = tolerance;
+        this.transfer = transfer;
         long reportNanos = Math.max(REPORT_NANOS_MIN, loop.setup().timeoutNanos());
         // In the other styles, the leader executes a command first, and a successor would have to start it again.
         long commandNanos =
@@ -82,29 +76,16 @@ public final class HangingLeader extends LoopTask {
         // Only a recent frame shows that a voter is still fit.
         loop.peers().recheckAll();
         long since = isSuspended ? ability.suspendedSince() : ability.stateBusySince();
-        if (since != NEVER && nowNanos >= retryAt && loop.progress().successor().isEmpty()) {
-            List<PeerId> better = tolerance.successors(since, isSuspended ? firstGraceNanos : graceNanos, nowNanos);
-            if (!better.isEmpty()) {
-                hasAsked = true;
-                loop.engine().transferLeadership(better.get(Math.floorMod(attempts++, better.size())));
-            }
+        long fitNanos = isSuspended ? firstGraceNanos : graceNanos;
+        if (since != NEVER) {
+            transfer.handOver(
+                    isSuspended ? HandOverReason.SUSPENDED : HandOverReason.HANGS,
+                    voter -> loop.peers().of(voter).fitNanosAfter(since) >= fitNanos);
         }
     }
 
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
-        if (hasAsked && progress.successor().isPresent()) {
-            // Commands wait during an attempt, so one that fails is not repeated at once.
-            retryAt = nowNanos + loop.setup().timeoutNanos() + firstGraceNanos;
-            // A suspension is part of a normal start. The owner reports one that lasts.
-            if (ability.suspendedSince() == NEVER) {
-                LOG.warn(
-                        "{}: hands leadership over to {}, because the state machine or a callback hangs; take a thread dump",
-                        loop.context().name(),
-                        progress.successor().get());
-            }
-        }
-        hasAsked = false;
         if (progress.leader().isPresent()) {
             adjustGrace(progress.leader(), nowNanos);
         }

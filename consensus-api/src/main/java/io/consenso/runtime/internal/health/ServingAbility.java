@@ -10,9 +10,7 @@ import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.PeerFlag;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -140,10 +138,6 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
             isAble = !isAble;
             loop.activateAll();
         }
-        Set<PeerId> avoided =
-                new HashSet<>(loop.progress().membership().members().keySet());
-        avoided.removeIf(this::mayTakeOver);
-        loop.engine().avoidAsLeaders(avoided);
     }
 
     /** No heartbeat runs the loop of a sleeping replica, so the work of its apply lane needs a timer. */

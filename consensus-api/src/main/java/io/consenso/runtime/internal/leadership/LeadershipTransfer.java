@@ -3,12 +3,14 @@
 package io.consenso.runtime.internal.leadership;
 
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.PeerView;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.space.DiskSpace;
@@ -23,12 +25,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * Hands leadership over: when the application requests it, when a preferred leader is available, and before this
- * replica stops. Loop lane only, except {@link #request} and {@link #resign}.
+ * Decides who leads next: a voter that can {@linkplain #isPrompt answer promptly}, unless the application names one. It
+ * hands over at a request, for a {@link HandOverReason}, to a preferred leader, and before this replica stops. Loop lane
+ * only, except {@link #request} and {@link #resign}.
  */
 public final class LeadershipTransfer extends LoopTask {
+    private static final Logger LOG = ForeignText.logger(LeadershipTransfer.class);
+    private static final Logger HANG_LOG = ForeignText.logger("io.consenso.runtime.internal.health.HangingLeader");
+
+    /** Commands wait during an attempt, so one that fails is not repeated at once. */
+    private static final long RETRY_NANOS = Duration.ofSeconds(3).toNanos();
+
     /** How often a leader tries to hand over to a preferred one. A failed attempt can delay commands. */
     private static final long PREFERENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -36,7 +47,7 @@ public final class LeadershipTransfer extends LoopTask {
      * How long a preferred leader that could not commit is passed over. Only leading again shows whether it has
      * recovered, and a failed attempt stops commands for seconds.
      */
-    private static final long PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
+    static final long PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final ReplicaContext context;
     private final DiskSpace space;
@@ -59,6 +70,16 @@ public final class LeadershipTransfer extends LoopTask {
     private boolean wasLeader;
     private long preferenceAt;
     private int preferencesTried;
+    private boolean isAvoiding;
+    private long retryAt = Long.MIN_VALUE;
+    private int attempts;
+
+    /** The hand-over that this leader has chosen, until the poll that shows whether it has begun. */
+    private @Nullable Attempt attempt;
+
+    private boolean isAttemptStarted;
+
+    private record Attempt(HandOverReason reason, PeerId to) {}
 
     private static final class Request {
         private final PeerId to;
@@ -107,8 +128,73 @@ public final class LeadershipTransfer extends LoopTask {
         return resigned;
     }
 
-    public synchronized boolean isIdle() {
-        return requests.isEmpty() && !isResigning;
+    /** Lets a leader try to hand over to one of the suitable voters. Repeat the call while the reason lasts. */
+    public void handOver(HandOverReason reason, Predicate<PeerId> isSuitable) {
+        long now = context.host().nanoTime();
+        if (!loop.isLeader()
+                || attempt != null
+                || now < retryAt
+                || loop.progress().successor().isPresent()) {
+            return;
+        }
+        List<PeerId> candidates = voters(voter -> isSuitable.test(voter) && isPrompt(voter, now));
+        if (candidates.isEmpty() && !reason.needsPromptSuccessor) {
+            candidates = voters(voter -> isSuitable.test(voter) && mayLead(voter, now));
+        }
+        int quorum = loop.setup().engine().electionQuorum(loop.progress().membership());
+        if (!candidates.isEmpty() && voters(voter -> answers(voter, now)).size() >= quorum) {
+            attempt = new Attempt(reason, candidates.get(Math.floorMod(attempts++, candidates.size())));
+            activate();
+        }
+    }
+
+    private List<PeerId> voters(Predicate<PeerId> condition) {
+        return loop.progress().membership().voters().stream().filter(condition).toList();
+    }
+
+    private boolean answers(PeerId voter, long nowNanos) {
+        return voter.equals(context.self())
+                || loop.peers()
+                        .isHeardSince(
+                                voter,
+                                loop.clock().time(nowNanos) - loop.setup().timeoutNanos());
+    }
+
+    private boolean mayLead(PeerId voter, long nowNanos) {
+        return !voter.equals(context.self())
+                && !loop.progress().membership().isWitness(voter)
+                && answers(voter, nowNanos)
+                && canServe.test(voter);
+    }
+
+    /** Returns whether the voter could answer clients as soon as it leads. */
+    private boolean isPrompt(PeerId voter, long nowNanos) {
+        PeerView peer = loop.peers().of(voter);
+        return mayLead(voter, nowNanos) && peer.isFit() && !peer.lags() && !space.isLow(voter);
+    }
+
+    /**
+     * Limits the choice of the engine, which picks a successor when this leader stops, is removed or cannot write.
+     *
+     * @param wantsPrompt whether to exclude the voters that are not prompt, provided that another one is
+     */
+    private void restrictSuccessors(boolean wantsPrompt, long nowNanos) {
+        boolean hasPrompt = wantsPrompt
+                && loop.isLeader()
+                && !voters(voter -> isPrompt(voter, nowNanos)).isEmpty();
+        List<PeerId> avoided = voters(voter ->
+                !canServe.test(voter) || (hasPrompt && mayLead(voter, nowNanos) && !isPrompt(voter, nowNanos)));
+        isAvoiding = !avoided.isEmpty();
+        loop.engine().avoidAsLeaders(Set.copyOf(avoided));
+    }
+
+    private void transferTo(PeerId voter, long nowNanos) {
+        restrictSuccessors(false, nowNanos);
+        loop.engine().transferLeadership(voter);
+    }
+
+    private synchronized boolean isIdle() {
+        return requests.isEmpty() && !isResigning && attempt == null;
     }
 
     /** Starts what was requested since the last poll. The engine refuses proposals afterwards. */
@@ -124,18 +210,32 @@ public final class LeadershipTransfer extends LoopTask {
                     && nowNanos - request.deadlineNanos < 0;
             if (!request.isStarted && !waits) {
                 request.isStarted = true;
-                engine.transferLeadership(request.to);
+                transferTo(request.to, nowNanos);
             }
         }
         if (isResigning && !hasResigned) {
             hasResigned = true;
             hasResignedAsLeader = progress.role() == Role.LEADER;
+            restrictSuccessors(true, nowNanos);
             engine.resign();
+            if (isAvoiding) {
+                // The engine ignores this if it has found a prompt successor. Any other is better than an election.
+                restrictSuccessors(false, nowNanos);
+                engine.resign();
+            }
+        }
+        if (space.needsSuccessor()) {
+            handOver(HandOverReason.LOW_SPACE, voter -> !space.isLow(voter));
+        }
+        if (attempt != null) {
+            isAttemptStarted = true;
+            transferTo(attempt.to(), nowNanos);
         }
         if (progress.role() == Role.LEADER && nowNanos - preferenceAt >= 0) {
             preferenceAt = nowNanos + PREFERENCE_NANOS;
-            tryPreferred(engine);
+            tryPreferred(nowNanos);
         }
+        restrictSuccessors(true, nowNanos);
     }
 
     /**
@@ -177,7 +277,9 @@ public final class LeadershipTransfer extends LoopTask {
 
     @Override
     protected long dueAt(long nowNanos) {
-        return loop.isLeader() && preferredCount() > 0 ? preferenceAt : NEVER;
+        // No event reports that the last prompt voter is silent.
+        long sampleAt = isAvoiding ? loop.clock().nextSampleAt(nowNanos) : NEVER;
+        return Math.min(sampleAt, loop.isLeader() && preferredCount() > 0 ? preferenceAt : NEVER);
     }
 
     /** A preferred leader that was heard gets its turn even if the group sleeps by then. */
@@ -192,18 +294,18 @@ public final class LeadershipTransfer extends LoopTask {
     }
 
     /** Hands over to a replica that is preferred to this one. Each attempt tries the next of them. */
-    private void tryPreferred(Engine<?> engine) {
+    private void tryPreferred(long nowNanos) {
         List<PeerId> order = context.options().preferredLeaders();
         int better = preferredCount();
         if (better > 0) {
             PeerId preferred = order.get(preferencesTried++ % better);
-            if (context.host().nanoTime() < pausedUntil.getOrDefault(preferred, Long.MIN_VALUE)) {
+            if (nowNanos < pausedUntil.getOrDefault(preferred, Long.MIN_VALUE)) {
                 return;
             }
             untried.remove(preferred);
             loop.peers().recheck(preferred);
-            if (!space.isLow(preferred)) {
-                engine.transferLeadership(preferred);
+            if (isPrompt(preferred, nowNanos)) {
+                transferTo(preferred, nowNanos);
             }
         }
     }
@@ -215,6 +317,15 @@ public final class LeadershipTransfer extends LoopTask {
         if (!wasLeader || !isLeader) {
             preferenceAt = nowNanos + PREFERENCE_NANOS;
             untried.clear();
+            retryAt = Long.MIN_VALUE;
+        }
+        if (attempt != null && isAttemptStarted) {
+            if (progress.successor().equals(Optional.of(attempt.to()))) {
+                retryAt = nowNanos + loop.setup().timeoutNanos() + RETRY_NANOS;
+                log(attempt);
+            }
+            attempt = null;
+            isAttemptStarted = false;
         }
         wasLeader = isLeader;
         boolean isHandingOver =
@@ -224,6 +335,16 @@ public final class LeadershipTransfer extends LoopTask {
         }
         synchronized (this) {
             requests.removeIf(request -> request.isStarted && isDecided(request, progress, nowNanos));
+        }
+    }
+
+    private void log(Attempt begun) {
+        String line = "{}: hands leadership over to {}, because " + begun.reason().text;
+        switch (begun.reason()) {
+            case HANGS -> HANG_LOG.warn(line, context.name(), begun.to());
+            case SLOW -> LOG.warn(line, context.name(), begun.to());
+            // These causes have their own reports, and may affect all groups of a node.
+            case SUSPENDED, LOW_SPACE, DIFFERS -> LOG.debug(line, context.name(), begun.to());
         }
     }
 

@@ -286,7 +286,10 @@ final class Sleep {
         // An engine may never send a witness the last entries. It had time for that since the last refusal.
         boolean getsNoMore = progress.role() == Role.WITNESS && isLeaderHeardAfterRefusal && refusal.equals(again);
         boolean isComplete = end.getEpoch() == progress.epoch() && (end.getIndex() == lastIndex || getsNoMore);
-        if (follows && isIdle && isComplete && afterNanos < Long.MAX_VALUE) {
+        // The leader takes a sleeping member for one that could answer at once.
+        boolean isApplying = loop.apply().appliedIndex() < progress.commitIndex()
+                && loop.apply().busySince(false) != Long.MAX_VALUE;
+        if (follows && isIdle && !isApplying && isComplete && afterNanos < Long.MAX_VALUE) {
             if (!isAsleep) {
                 // The task may have been idle during the last commits. Only later ones end the sleep.
                 commitIndex = progress.commitIndex();

@@ -10,6 +10,7 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.leadership.HandOverReason;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
 import io.consenso.runtime.internal.outcome.divergence.RunningDigest;
@@ -202,9 +203,8 @@ public final class Convergence extends LoopTask {
                 .orElseThrow();
         if (most.size() <= votersWith(own).size()) {
             differing = membersWithout(answer -> answer.getDigest() == own);
-        } else if (transfer.isIdle()) {
-            var unused =
-                    transfer.request(most.get(loop.context().host().random().nextInt(most.size())));
+        } else {
+            transfer.handOver(HandOverReason.DIFFERS, most::contains);
         }
     }
 

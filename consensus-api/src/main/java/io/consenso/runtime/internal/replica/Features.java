@@ -19,6 +19,7 @@ import io.consenso.runtime.internal.history.archive.Archiver;
 import io.consenso.runtime.internal.history.restore.RestoredLog;
 import io.consenso.runtime.internal.leadership.CommitWatch;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
+import io.consenso.runtime.internal.leadership.SlowLeader;
 import io.consenso.runtime.internal.membership.MembershipChanges;
 import io.consenso.runtime.internal.migration.MemberCheck;
 import io.consenso.runtime.internal.migration.MigrationTurn;
@@ -166,9 +167,10 @@ final class Features {
                 // After these, the engine may refuse proposals.
                 members,
                 space,
+                new HangingLeader(loop, ability, transfer),
+                new SlowLeader(loop, transfer),
                 transfer,
                 new CommitWatch(loop, space, transfer, snapshots.transfer()::isRestoring),
-                new HangingLeader(loop, ability, tolerance),
                 // These judge the result of the others.
                 catchUp,
                 pacing,

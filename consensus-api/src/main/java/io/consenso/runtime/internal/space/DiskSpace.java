@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.space;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
-import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.Holds;
@@ -24,8 +23,6 @@ import java.util.Optional;
  * Loop lane only, except {@link #refusal}.
  */
 public final class DiskSpace extends LoopTask implements EnvelopeFields {
-    private static final long HAND_OVER_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-
     /** Followers do not hear each other, so a new leader waits this long for the flags of the other voters. */
     private static final long ANSWER_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -37,8 +34,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     private final Holds.Hold leaseReads;
 
     private boolean isRefusing;
-    private long handOverAtNanos = Long.MIN_VALUE;
-    private int handOvers;
+    private boolean needsSuccessor;
     private long epoch;
     private long epochAtNanos;
     private volatile Optional<String> refusal = Optional.empty();
@@ -98,7 +94,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
 
     @Override
     protected void afterProposals(long nowNanos) {
-        update(loop.engine(), loop.progress(), nowNanos);
+        update(loop.progress(), nowNanos);
         if (refusal.isPresent() && !admission.isTaken()) {
             // First, because the clients ask again at once.
             admission.set(true);
@@ -109,8 +105,8 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         leaseReads.set(!isEnoughEverywhere());
     }
 
-    /** Decides whether commands are refused, and hands over if that helps. */
-    private void update(Engine<?> engine, Progress progress, long nowNanos) {
+    /** Decides whether commands are refused. */
+    private void update(Progress progress, long nowNanos) {
         if (progress.epoch() != epoch) {
             epoch = progress.epoch();
             epochAtNanos = nowNanos;
@@ -134,10 +130,12 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
                         .filter(leader -> has(leader, PeerFlag.REFUSING))
                         .isPresent());
         refusal = refusal(progress, low);
-        if (isLeader && low.contains(self) && usable.size() >= quorum && nowNanos >= handOverAtNanos) {
-            handOverAtNanos = nowNanos + HAND_OVER_PAUSE_NANOS;
-            engine.transferLeadership(usable.get(handOvers++ % usable.size()));
-        }
+        needsSuccessor = low.contains(self) && usable.size() >= quorum;
+    }
+
+    /** Returns whether this replica lacks space, and enough other voters have some. */
+    public boolean needsSuccessor() {
+        return needsSuccessor;
     }
 
     private Optional<String> refusal(Progress progress, List<PeerId> low) {

@@ -246,6 +246,12 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         DigestSample sample = Envelope.digest(frame);
         if (sample != null) {
             tasks.onDigest(from, sample);
+            long now = context.host().nanoTime();
+            if (senders.isKnown(from)
+                    && senders.of(from)
+                            .recordApplied(sample.index(), loop.apply().appliedIndex(), now)) {
+                loop.activateAll();
+            }
         }
     }
 

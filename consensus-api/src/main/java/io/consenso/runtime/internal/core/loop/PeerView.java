@@ -6,12 +6,14 @@ import io.consenso.Version;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.PeerFlag;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a peer has said about itself since it connected. Loop lane only, except {@link #lacks}. */
 public final class PeerView {
     private static final long NONE = Long.MIN_VALUE;
+    private static final long LAG_NANOS = Duration.ofSeconds(1).toNanos();
 
     private volatile @Nullable Version version;
     private byte flags;
@@ -23,6 +25,12 @@ public final class PeerView {
 
     /** The time of that report on the {@link EngineClock}. */
     long heardAt = NONE;
+
+    // An entry that this replica has applied, and the time by which the peer should have applied it too.
+    private long goalIndex;
+    private long goalAtNanos;
+    private boolean hasMissedGoal;
+    private boolean lags;
 
     PeerView() {}
 
@@ -45,10 +53,32 @@ public final class PeerView {
         if (envelope.kind() == Envelope.Kind.ENGINE || envelope.kind() == Envelope.Kind.ASLEEP) {
             isAsleep = envelope.kind() == Envelope.Kind.ASLEEP;
             fitSinceNanos = isAsleep || !reports(PeerFlag.UNFIT) ? Math.min(fitSinceNanos, nowNanos) : LoopTask.NEVER;
+            hasChanged |= lags && isAsleep;
+            lags &= !isAsleep;
             reportedAtNanos = nowNanos;
             heardAt = engineNanos;
         }
         return hasChanged || wasFit != isFit();
+    }
+
+    /** Records how far the peer and this replica have applied the log. Returns whether {@link #lags} has changed. */
+    boolean recordApplied(long index, long ownIndex, long nowNanos) {
+        boolean lagged = lags;
+        if (index >= goalIndex) {
+            lags = hasMissedGoal && index < ownIndex;
+            hasMissedGoal = false;
+            goalIndex = ownIndex;
+            goalAtNanos = nowNanos + LAG_NANOS;
+        } else if (nowNanos >= goalAtNanos) {
+            hasMissedGoal = true;
+            lags = true;
+        }
+        return lags != lagged;
+    }
+
+    /** Returns whether the peer is known to apply entries more than a second after this replica. */
+    public boolean lags() {
+        return lags;
     }
 
     /** Returns whether the peer is known to support the format. */

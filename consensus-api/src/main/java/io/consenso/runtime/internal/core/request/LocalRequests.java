@@ -258,6 +258,11 @@ public final class LocalRequests {
         }
     }
 
+    /** Returns the cost of the commands of all sessions. Any thread. */
+    public ApplyCost groupCost() {
+        return groupCost;
+    }
+
     /** See {@link Proposals#maySend}. Loop lane. */
     public boolean maySendCommands(long bytesLimit, long nowNanos, Runnable whenAnswered) {
         return proposals.maySend(bytesLimit, ownCost.nanos(), commitTime.nanos(), nowNanos, whenAnswered);

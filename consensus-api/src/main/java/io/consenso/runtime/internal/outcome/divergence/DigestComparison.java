@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.outcome.divergence;
 import io.consenso.Divergence;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.Role;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
@@ -14,6 +13,7 @@ import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.health.CatchUp;
+import io.consenso.runtime.internal.leadership.HandOverReason;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.DigestSample;
@@ -243,11 +243,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
 
         @Override
         public void handOver(List<PeerId> candidates) {
-            List<PeerId> voters = candidates.stream().filter(members()::isVoter).toList();
-            if (loop.progress().role() == Role.LEADER && transfer.isIdle() && !voters.isEmpty()) {
-                PeerId successor = voters.get(context.host().random().nextInt(voters.size()));
-                var unused = transfer.request(successor);
-            }
+            transfer.handOver(HandOverReason.DIFFERS, candidates::contains);
         }
 
         @Override
