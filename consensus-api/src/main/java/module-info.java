@@ -35,6 +35,7 @@ module io.consenso.api {
             io.consenso.raft;
     exports io.consenso.forwarding;
     exports io.consenso.internal to
+            consensus.cli,
             io.consenso.paxos,
             io.consenso.raft,
             io.consenso.storage.rocksdb,

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Encodings that the runtime, the engines and the adapters share. */
+/** Readers and writers of bytes that several modules share. */
 @NullMarked
 package io.consenso.internal;
 

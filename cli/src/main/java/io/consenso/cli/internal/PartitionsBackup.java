@@ -4,6 +4,7 @@ package io.consenso.cli.internal;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.internal.LimitedStream;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.runtime.Backup;
 import java.io.ByteArrayInputStream;
@@ -154,11 +155,11 @@ public record PartitionsBackup(String name, int count) {
             try {
                 byte[] bytes = in.readNBytes(PART_HEADER_BYTES);
                 Backup header = parseHeader(bytes);
-                Part content = new Part(in, header.length());
+                var content = new LimitedStream(in, header.length());
                 if (numbers.get(number)) {
                     visitor.visit(number, header, named(group(number), bytes, content));
                 }
-                in.skipNBytes(content.leftBytes);
+                in.skipNBytes(content.leftBytes());
             } catch (IOException e) {
                 String reason = e instanceof EOFException ? "the backup is incomplete" : RemotePartitions.reason(e);
                 throw new IOException(group(number) + ": " + reason, e);
@@ -181,7 +182,7 @@ public record PartitionsBackup(String name, int count) {
     }
 
     /** Returns the whole backup of the partition, if it has this name. */
-    private static InputStream named(String group, byte[] header, Part content) throws IOException {
+    private static InputStream named(String group, byte[] header, InputStream content) throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         read.writeBytes(header);
         read.writeBytes(content.readNBytes(PART_BEGINNING_BYTES));
@@ -192,29 +193,5 @@ public record PartitionsBackup(String name, int count) {
                     "the backup lacks this partition, and has " + ForeignText.quoted(found) + " in its place");
         }
         return new SequenceInputStream(new ByteArrayInputStream(beginning), content);
-    }
-
-    /** The next bytes of a stream, which it never closes. */
-    private static final class Part extends InputStream {
-        private final InputStream in;
-        private long leftBytes;
-
-        Part(InputStream in, long bytes) {
-            this.in = in;
-            leftBytes = bytes;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int bytesMax) throws IOException {
-            int bytes = leftBytes == 0 ? -1 : in.read(target, offset, (int) Math.min(bytesMax, leftBytes));
-            leftBytes -= Math.max(0, bytes);
-            return bytes;
-        }
     }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.consenso.Version;
+import io.consenso.internal.LimitedStream;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class DirectoryHeader {
         try {
             int first = in.read();
             int bytes = first < 0 ? 0 : CodedInputStream.readRawVarint32(first, in);
-            if (!isMarked(CodedInputStream.newInstance(new Limited(in, bytes)))) {
+            if (!isMarked(CodedInputStream.newInstance(new LimitedStream(in, bytes)))) {
                 return Optional.empty();
             }
         } catch (InvalidProtocolBufferException e) {
@@ -66,34 +67,5 @@ public final class DirectoryHeader {
             isMarked |= tag == TAG;
         }
         return isMarked;
-    }
-
-    /** Returns a stream that ends after so many bytes of another one. */
-    public static InputStream firstBytes(InputStream in, int bytes) {
-        return new Limited(in, bytes);
-    }
-
-    /** The first bytes of a stream. */
-    private static final class Limited extends InputStream {
-        private final InputStream in;
-        private int left;
-
-        Limited(InputStream in, int bytes) {
-            this.in = in;
-            left = bytes;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int bytesMax) throws IOException {
-            int bytes = left <= 0 ? -1 : in.read(target, offset, Math.min(bytesMax, left));
-            left -= Math.max(0, bytes);
-            return bytes;
-        }
     }
 }

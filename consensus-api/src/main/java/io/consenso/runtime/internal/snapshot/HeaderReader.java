@@ -7,8 +7,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
 import io.consenso.Bytes;
+import io.consenso.internal.LimitedStream;
 import io.consenso.runtime.internal.files.CapturedDirectory.HeaderWriter;
-import io.consenso.runtime.internal.files.DirectoryHeader;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.SnapshotStore;
@@ -50,7 +50,7 @@ public final class HeaderReader {
             throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
         }
         int length = CodedInputStream.readRawVarint32(first, content);
-        CodedInputStream coded = CodedInputStream.newInstance(DirectoryHeader.firstBytes(content, length));
+        CodedInputStream coded = CodedInputStream.newInstance(new LimitedStream(content, length));
         header = length <= SHORT_BYTES_MAX ? SnapshotHeader.parseFrom(coded) : withoutEvents(coded);
     }
 
