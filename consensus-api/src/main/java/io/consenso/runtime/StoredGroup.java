@@ -53,6 +53,7 @@ public final class StoredGroup {
      *
      * @param values the commands. In the other styles of replication, each decision or reply follows its command or
      *     update
+     * @hidden
      */
     public record Content(Entry entry, List<Bytes> values) {}
 

@@ -48,14 +48,22 @@ public final class Surroundings {
 
     private final @Nullable ClassLoader loader;
 
-    /** Application code with a result. */
+    /**
+     * Application code with a result.
+     *
+     * @hidden
+     */
     @FunctionalInterface
     public interface Call<T, E extends Exception> {
         /** Runs the code. */
         T call() throws E;
     }
 
-    /** Application code without a result. */
+    /**
+     * Application code without a result.
+     *
+     * @hidden
+     */
     @FunctionalInterface
     public interface Action<E extends Exception> {
         /** Runs the code. */

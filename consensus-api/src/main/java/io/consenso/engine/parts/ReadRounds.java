@@ -43,6 +43,7 @@ public final class ReadRounds {
      * @param from the peer that forwarded the read; empty for a read on this replica
      * @param id the number of the peer's request, or the id of the read
      * @param trustsLease whether a valid lease is sufficient
+     * @hidden
      */
     public record Reader(Optional<PeerId> from, long id, boolean trustsLease) {
         /** @deprecated Pass {@code trustsLease}. This passes false. */
@@ -52,7 +53,11 @@ public final class ReadRounds {
         }
     }
 
-    /** Receives the result of each read. */
+    /**
+     * Receives the result of each read.
+     *
+     * @hidden
+     */
     public interface Answers {
         /** The read may be served when the reader has applied all entries up to this index. */
         void grant(Reader reader, long index);

@@ -42,6 +42,7 @@ public record Remains(Optional<PeerId> self, List<Group> groups, boolean isCompl
      * @param isCompacted whether entries were replaced by a snapshot
      * @param snapshot the header of the newest snapshot, if it can be read
      * @param membershipEntries the entries that change the members and can be read, in order
+     * @hidden
      */
     public record Group(
             String name,

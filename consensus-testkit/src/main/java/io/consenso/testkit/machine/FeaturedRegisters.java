@@ -46,6 +46,7 @@ public abstract class FeaturedRegisters {
      * @param directoriesFrom see {@link DiskState#directoriesFrom}; 0 for registers without files
      * @param hasViews whether queries run on views
      * @param hasEffects whether commands have effects
+     * @hidden
      */
     public record Features(int directoriesFrom, boolean hasViews, boolean hasEffects) {
         /** All features, from the first version on. */

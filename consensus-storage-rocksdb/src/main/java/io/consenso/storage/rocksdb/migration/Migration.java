@@ -48,7 +48,11 @@ public final class Migration {
     private final long storageId;
     private final Path copy;
 
-    /** Creates the storage that receives the data. */
+    /**
+     * Creates the storage that receives the data.
+     *
+     * @hidden
+     */
     @FunctionalInterface
     public interface Target {
         /** Returns an empty storage with the identity of the old one. Its writes must be durable. */
