@@ -49,39 +49,10 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
             @Nullable String migration,
             List<ConsumerRow> consumers,
             @Nullable Version build,
-            @Nullable Version version) {
-        /** Creates the row of a member that reports no versions. */
-        Row(
-                String id,
-                String role,
-                @Nullable Long epoch,
-                @Nullable Long committed,
-                @Nullable Long applied,
-                @Nullable Long snapshot,
-                String health,
-                List<Divergences.Report> divergences,
-                @Nullable String advice,
-                @Nullable Integer toleratedFailures,
-                @Nullable String migration,
-                List<ConsumerRow> consumers) {
-            this(
-                    id,
-                    role,
-                    epoch,
-                    committed,
-                    applied,
-                    snapshot,
-                    health,
-                    divergences,
-                    List.of(),
-                    advice,
-                    toleratedFailures,
-                    migration,
-                    consumers,
-                    null,
-                    null);
-        }
-
+            @Nullable Version version,
+            List<String> findings,
+            boolean outside,
+            boolean migrationStopped) {
         static Row of(MemberDetails details) {
             MemberStatus status = details.status();
             return new Row(
@@ -104,12 +75,32 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                                     new ConsumerRow(each.name(), each.position().toString(), each.lag()))
                             .toList(),
                     details.buildVersion().orElse(null),
-                    details.version().orElse(null));
+                    details.version().orElse(null),
+                    details.findings(),
+                    details.isOutside(),
+                    details.migration().flatMap(MigrationStatus::problem).isPresent());
         }
 
         static Row silent(PeerId id) {
             return new Row(
-                    id.value(), "unknown", null, null, null, null, SILENT, List.of(), null, null, null, List.of());
+                    id.value(),
+                    "unknown",
+                    null,
+                    null,
+                    null,
+                    null,
+                    SILENT,
+                    List.of(),
+                    List.of(),
+                    null,
+                    null,
+                    null,
+                    List.of(),
+                    null,
+                    null,
+                    List.of(SILENT),
+                    false,
+                    false);
         }
 
         boolean leads() {
@@ -126,14 +117,26 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
 
         /** Returns the health without the explanations and the advice that follow the problem. */
         String problem() {
-            return health.split("; ", 2)[0];
+            return isReady() ? READY : parts().findFirst().orElseThrow();
         }
 
         /** Returns the advice, and what the health says after the problem. */
         Stream<String> remarks() {
+            return parts().skip(isReady() ? 0 : 1);
+        }
+
+        /** Release 0.5 and older ones send no findings, but only the joined texts. */
+        private Stream<String> parts() {
+            if (!findings.isEmpty()) {
+                return findings.stream();
+            }
             return Stream.concat(
-                    Stream.of(health.split("; ", 2)).skip(1),
+                    isReady() ? Stream.empty() : Stream.of(health.split("; ", 2)),
                     Stream.ofNullable(advice).filter(text -> !health.contains(text)));
+        }
+
+        String migrationLine() {
+            return id + " reports the " + migration;
         }
 
         List<String> cells(boolean withRemarks) {
@@ -203,7 +206,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         lines.addAll(VersionText.lines(members));
         lines.addAll(differences());
         toleratedFailures().ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
-        migration().ifPresent(lines::add);
+        migrationReporter().map(Row::migrationLine).ifPresent(lines::add);
         consumers().forEach(consumer -> lines.add(consumer.line()));
         lines.addAll(advice.lines(text ->
                 isShared || members.stream().noneMatch(row -> row.health().contains(text))));
@@ -231,11 +234,8 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
     }
 
     /** Prefers the report of the leader, which learns of a failed step first. */
-    Optional<String> migration() {
-        return members.stream()
-                .filter(row -> row.migration() != null)
-                .max(Comparator.comparing(Row::leads))
-                .map(row -> row.id() + " reports the " + row.migration());
+    Optional<Row> migrationReporter() {
+        return members.stream().filter(row -> row.migration() != null).max(Comparator.comparing(Row::leads));
     }
 
     List<ConsumerRow> consumers() {

@@ -21,7 +21,9 @@ final class MemberAdvice {
         List<String> all = members.stream().flatMap(GroupStatus.Row::remarks).toList();
         var advice = new MemberAdvice();
         for (GroupStatus.Row row : members) {
-            row.remarks().flatMap(text -> pieces(text, all)).forEach(piece -> advice.add(piece, Set.of(row.id())));
+            row.remarks()
+                    .flatMap(text -> row.findings().isEmpty() ? pieces(text, all) : Stream.of(text))
+                    .forEach(piece -> advice.add(piece, Set.of(row.id())));
         }
         return advice;
     }
@@ -52,7 +54,7 @@ final class MemberAdvice {
                 .toList();
     }
 
-    /** Splits a text that begins or ends with the whole advice of another member, or quotes it. */
+    /** Splits a text of release 0.5 or older that begins or ends with the advice of another member, or quotes it. */
     private static Stream<String> pieces(String text, List<String> all) {
         for (String other : all) {
             if (text.startsWith(other + "; ")) {

@@ -340,8 +340,9 @@ record PartitionsStatus(
     private List<String> migrationLines(boolean isStopped) {
         return found(
                 partitions,
-                partition -> partition.migration().stream()
-                        .filter(text -> text.contains("stopped") == isStopped)
+                partition -> partition.migrationReporter().stream()
+                        .filter(row -> row.migrationStopped() == isStopped)
+                        .map(GroupStatus.Row::migrationLine)
                         .toList());
     }
 

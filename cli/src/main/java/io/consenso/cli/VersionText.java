@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats the builds of members, and the versions in effect on them. */
 final class VersionText {
-    private static final String NO_MEMBER = "not a member of the group";
-
     private VersionText() {}
 
     /** The version that all partitions share, and why it stays below that of the newest build, if it does. */
@@ -44,7 +42,7 @@ final class VersionText {
         for (GroupStatus.Row row : rows) {
             Version build = row.build();
             Version version = row.version();
-            if (build != null && !row.problem().equals(NO_MEMBER)) {
+            if (build != null && !row.outside()) {
                 isUpgraded |= build.application() > 1 || (version != null && !version.equals(build));
                 String text = of(build) + (version == null ? "" : "; version in effect: " + of(version));
                 ids.computeIfAbsent(text, first -> new TreeSet<>()).add(row.id());

@@ -10,8 +10,41 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GroupStatusTest {
+    /** Returns the row of a member that runs release 0.5. */
     private static GroupStatus.Row row(String id, String role, String health, @Nullable Integer tolerated) {
-        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated, null, List.of());
+        return row(id, role, health, "start d", tolerated, null, List.of());
+    }
+
+    private static GroupStatus.Row row(
+            String id,
+            String role,
+            String health,
+            @Nullable String advice,
+            @Nullable Integer tolerated,
+            @Nullable String migration,
+            List<String> findings) {
+        return new GroupStatus.Row(
+                id, role, 1L, 2L, 2L, 0L, health, List.of(), List.of(), advice, tolerated, migration, List.of(), null,
+                null, findings, false, false);
+    }
+
+    @Test
+    void findingsStayWholeBesideTheJoinedTextOfAnOlderMember() {
+        List<String> ofA = List.of("start d", "it is full; enlarge it");
+        List<String> ofB = List.of("halted: x; y", "it is full", "start d");
+        GroupStatus status = new GroupStatus(
+                "kv",
+                List.of(
+                        row("a", "leader", "ready", String.join("; ", ofA), null, null, ofA),
+                        row("b", "follower", String.join("; ", ofB), "start d", null, null, ofB),
+                        row("c", "follower", "no leader; start d; it is full", null)));
+        assertThat(status.lines().get(2)).endsWith("halted: x; y");
+        assertThat(status.lines())
+                .hasSize(7)
+                .endsWith(
+                        "Advice of a, b, c: start d",
+                        "Advice of a: it is full; enlarge it",
+                        "Advice of b, c: it is full");
     }
 
     @Test
@@ -33,7 +66,10 @@ class GroupStatusTest {
                         null,
                         List.of(),
                         null,
-                        null)));
+                        null,
+                        List.of(),
+                        false,
+                        false)));
 
         assertThat(status.lines()).contains("Overruled on a: entry 2");
         assertThat(status.exitCode()).isZero();
@@ -76,10 +112,8 @@ class GroupStatusTest {
         GroupStatus status = new GroupStatus(
                 "kv",
                 List.of(
-                        new GroupStatus.Row(
-                                "a", "follower", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, "other", List.of()),
-                        new GroupStatus.Row(
-                                "b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, stopped, List.of())));
+                        row("a", "follower", "ready", null, null, "other", List.of()),
+                        row("b", "leader", "ready", null, null, stopped, List.of())));
 
         assertThat(status.lines()).hasSize(4).endsWith("b reports the " + stopped);
     }

@@ -123,7 +123,8 @@ class GuideTest {
         assertThat(run("echo $?")).isEqualTo(Consenso.FAILED + "\n");
         assertThat(run("consenso watch --count 1 --json"))
                 .startsWith("[{\"group\":\"kv\",\"members\":[{\"id\":\"a\",")
-                .contains("\"advice\":\"start b\"", "\"toleratedFailures\":0");
+                .contains("\"advice\":\"start b\"", "\"toleratedFailures\":0")
+                .contains("\"findings\":[\"not a member of the group\",\"start b\"],\"outside\":true");
     }
 
     @Test

@@ -36,7 +36,14 @@ class PartitionsStatusTest {
 
     private static GroupStatus.Row row(
             String id, String role, List<Divergences.Report> found, @Nullable String migration) {
-        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, "ready", found, null, 0, migration, List.of());
+        return row(id, role, found, migration, false);
+    }
+
+    private static GroupStatus.Row row(
+            String id, String role, List<Divergences.Report> found, @Nullable String migration, boolean isStopped) {
+        return new GroupStatus.Row(
+                id, role, 1L, 2L, 2L, 0L, "ready", found, List.of(), null, 0, migration, List.of(), null, null,
+                List.of(), false, isStopped);
     }
 
     private static GroupStatus group(GroupStatus.Row... rows) {
@@ -73,7 +80,7 @@ class PartitionsStatusTest {
         for (int number = 0; number < COUNT; number++) {
             partitions.set(number, group(row("a", "leader", List.of(), "migration: " + number + " rows done")));
         }
-        partitions.set(1_998, group(row("a", "leader", List.of(), "migration; stopped: a bad row")));
+        partitions.set(1_998, group(row("a", "leader", List.of(), "migration; stopped: a bad row", true)));
         partitions.set(
                 1_999, group(row("a", "leader", List.of(new Divergences.Report("b", 7, true, true, true, "a")), null)));
         assertThat(status().lines())

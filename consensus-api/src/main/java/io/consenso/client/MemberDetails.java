@@ -25,6 +25,8 @@ public final class MemberDetails {
     private final Optional<Version> build;
     private final Optional<Version> version;
     private final Optional<String> advice;
+    private final List<String> findings;
+    private final boolean isOutside;
     private final OptionalInt toleratedFailures;
     private final List<Divergence> divergences;
     private final List<String> overruledReplies;
@@ -45,6 +47,9 @@ public final class MemberDetails {
         build = report.hasBuild() ? Optional.of(EntryCodec.fromProto(report.getBuild())) : Optional.empty();
         version = report.hasVersion() ? Optional.of(EntryCodec.fromProto(report.getVersion())) : Optional.empty();
         advice = line(report.hasAdvice(), report.getAdvice());
+        findings = report.getFindingsList().stream().map(ForeignText::line).toList();
+        // Release 0.5 says it only in words.
+        isOutside = findings.isEmpty() ? report.getProblem().startsWith("not a member") : report.getOutside();
         toleratedFailures =
                 report.hasToleratedFailures() ? OptionalInt.of(report.getToleratedFailures()) : OptionalInt.empty();
         overruledReplies =
@@ -86,6 +91,19 @@ public final class MemberDetails {
     /** Returns {@link io.consenso.runtime.Replica#advice}: what the autopilot waits for. */
     public Optional<String> advice() {
         return advice;
+    }
+
+    /**
+     * Returns the parts of the health and of the advice, each once. If the member is not ready, the first one is its main
+     * problem. Empty if it runs release 0.5 or older.
+     */
+    public List<String> findings() {
+        return findings;
+    }
+
+    /** Returns whether the replica has not become a member yet, or knows that it was removed. */
+    public boolean isOutside() {
+        return isOutside;
     }
 
     /** Returns {@link io.consenso.runtime.Replica#toleratedFailures}, which only the leader knows. */

@@ -7,11 +7,10 @@ import io.consenso.PeerId;
 import io.consenso.spi.Host;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,33 +109,32 @@ public final class HealthProblems {
     }
 
     /** Returns what keeps this replica from following its group. */
-    public Optional<String> problem() {
+    public List<String> obstacles() {
         return describe(effect -> effect == Effect.STOPS);
     }
 
     /** Returns what an operator should correct even if the replica is ready. */
-    public Optional<String> warnings() {
+    public List<String> warnings() {
         return describe(effect -> effect == Effect.WARNS);
     }
 
-    /** Returns the possible causes of any problem, apart from {@link #problem}. */
-    public Optional<String> explanations() {
+    /** Returns the possible causes of any problem, apart from {@link #obstacles}. */
+    public List<String> explanations() {
         return describe(effect -> effect != Effect.STOPS);
     }
 
-    private Optional<String> describe(Predicate<Effect> isWanted) {
+    private List<String> describe(Predicate<Effect> isWanted) {
         if (reported.isEmpty()) {
-            return Optional.empty();
+            return List.of();
         }
         long now = host.nanoTime();
-        String text = reported.entrySet().stream()
+        return reported.entrySet().stream()
                 .filter(each -> isWanted.test(each.getKey().kind().effect))
                 .filter(each -> now - each.getValue().atNanos() < each.getKey().kind().lastsNanos)
                 .map(Map.Entry::getValue)
                 .filter(problem -> problem.holds().getAsBoolean())
                 .map(Problem::text)
                 .limit(SHOWN_MAX)
-                .collect(Collectors.joining("; "));
-        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+                .toList();
     }
 }

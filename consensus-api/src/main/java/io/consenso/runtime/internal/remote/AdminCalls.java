@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.remote;
 
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
-import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
@@ -90,7 +89,6 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
 
     private ClientReply.Builder status() {
         Status status = replica.status();
-        Health health = replica.health();
         MemberReport.Builder report = MemberReport.newBuilder()
                 .setSelf(context.self().value())
                 .setEngine(status.engine())
@@ -102,13 +100,11 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                 .setMembership(MembershipCodec.toByteString(status.membership()))
                 .addAllConsumers(replica.consumers())
                 .setBuild(EntryCodec.toProto(new Version(
-                        context.options().libraryVersion(), context.options().version())))
-                .setLive(health.isLive());
+                        context.options().libraryVersion(), context.options().version())));
         if (status.role() != Role.WITNESS) {
             report.setVersion(EntryCodec.toProto(status.version()));
         }
-        health.problem().ifPresent(report::setProblem);
-        replica.advice().ifPresent(report::setAdvice);
+        replica.describeHealth(report);
         replica.toleratedFailures().ifPresent(report::setToleratedFailures);
         replica.migration().map(MigrationCodec::encode).ifPresent(report::setMigration);
         report.addAllOverruledReplies(replica.overruledReplies());

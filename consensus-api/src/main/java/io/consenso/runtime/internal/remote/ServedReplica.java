@@ -18,6 +18,7 @@ import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ConsumerReport;
+import io.consenso.runtime.proto.MemberReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -80,7 +81,8 @@ public interface ServedReplica {
 
     Health health();
 
-    Optional<String> advice();
+    /** Adds the health and the advice to the report. */
+    void describeHealth(MemberReport.Builder report);
 
     OptionalInt toleratedFailures();
 

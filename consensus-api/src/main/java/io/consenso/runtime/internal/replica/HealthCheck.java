@@ -7,82 +7,110 @@ import io.consenso.Health;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.runtime.internal.history.archive.Archiver;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.MemberReport;
 import io.consenso.spi.Storage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Tells what keeps a replica from serving. Never waits for the disk or the state machine. Thread-safe. */
+/**
+ * Decides what is wrong with a replica: the problem that keeps it from serving, the explanations of that problem, and the
+ * advice that holds even while it is ready. Each finding stays a sentence of its own, until a caller needs one string.
+ * Never waits for the disk or the state machine. Thread-safe.
+ */
 record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optional<String>> advice) {
+    /** @param problems the main problem, followed by its explanations; empty if the replica is ready */
+    private record Findings(boolean isLive, List<String> problems) {
+        Health health() {
+            return new Health(isLive, joined(problems));
+        }
+    }
+
     Health health() {
-        Health bare = withoutAdvice();
-        return bare.isLive() ? new Health(true, bare.problem().map(this::withAdvice)) : bare;
+        return find(true).health();
     }
 
     Health withoutAdvice() {
-        Optional<String> end = parts.isClosed()
-                ? Optional.of("closed")
-                : parts.loop.end().fault().map(HealthCheck::describe);
-        return new Health(end.isEmpty(), end.or(this::problem));
-    }
-
-    private String withAdvice(String problem) {
-        boolean isCutOff = !parts.loop.current().isMember()
-                || parts.loop.end().progress().leader().isEmpty();
-        Optional<String> given = advice.get()
-                .or(() -> parts.features
-                        .bootstrap
-                        .formation()
-                        .mismatches()
-                        .advice()
-                        .filter(text -> isCutOff));
-        // Without a late command, the holds would only repeat the problem.
-        CommandWaits waits = new CommandWaits(parts.loop);
-        Optional<String> holds = waits.text().filter(text -> waits.isCommandLate());
-        return joined(joined(given, context.problems().explanations()), joined(ofFeatures(), holds))
-                .map(text -> problem + "; " + text)
-                .orElse(problem);
+        return find(false).health();
     }
 
     /** Returns what an operator should know even if the replica is ready. */
     Optional<String> allAdvice() {
-        return joined(joined(advice.get(), context.problems().warnings()), joined(ofFeatures(), shedding()));
+        return joined(warnings());
     }
 
-    private Optional<String> shedding() {
-        double queries = parts.requests.reads().shedRate(context.host().nanoTime());
-        return joined(
-                parts.loop.batcher().shedding().map(Capacity::describe),
-                queries == 0
-                        ? Optional.empty()
-                        : Optional.of("sheds load above about " + Math.max(1, Math.round(queries))
-                                + " queries per second, limited by the state machine"));
-    }
-
-    /** Adds the holds of a ready replica, because the status for remote clients has no field for them. */
-    Optional<String> adviceWithHolds() {
-        return joined(
-                allAdvice(),
-                new CommandWaits(parts.loop).text().filter(text -> problem().isEmpty()));
-    }
-
-    private Optional<String> ofFeatures() {
-        return joined(
-                joined(parts.features.clocks.advice().text(), parts.features.migrations.advice()),
-                joined(
-                        parts.features.effects.consumers().advice(),
-                        parts.features.archiver().flatMap(Archiver::advice)));
-    }
-
-    private static Optional<String> joined(Optional<String> first, Optional<String> second) {
-        if (first.isEmpty() || second.isEmpty()) {
-            return first.isEmpty() ? second : first;
+    /** Fills in the health and the advice. That of a ready replica includes the holds, which have no field. */
+    void describe(MemberReport.Builder report) {
+        Findings found = find(true);
+        List<String> warnings = warnings();
+        if (problem().isEmpty()) {
+            new CommandWaits(parts.loop).text().ifPresent(warnings::add);
         }
-        return Optional.of(first.get() + "; " + second.get());
+        report.setLive(found.isLive()).setOutside(!parts.loop.current().isMember());
+        joined(found.problems()).ifPresent(report::setProblem);
+        joined(warnings).ifPresent(report::setAdvice);
+        Stream.concat(found.problems().stream(), warnings.stream())
+                .map(ForeignText::line)
+                .distinct()
+                .forEach(report::addFindings);
     }
 
-    private static String describe(Throwable fault) {
-        return "halted: " + fault
-                + ForeignText.explanation(fault).map(note -> "; " + note).orElse("");
+    private Findings find(boolean isExplained) {
+        if (parts.isClosed()) {
+            return new Findings(false, List.of("closed"));
+        }
+        List<String> found = new ArrayList<>();
+        Optional<Throwable> fault = parts.loop.end().fault();
+        if (fault.isPresent()) {
+            found.add("halted: " + fault.get());
+            ForeignText.explanation(fault.get()).ifPresent(found::add);
+            return new Findings(false, found);
+        }
+        problem().ifPresent(found::add);
+        if (isExplained && !found.isEmpty()) {
+            addExplanations(found);
+        }
+        context.callbacks().problem().ifPresent(found::add);
+        return new Findings(true, found);
+    }
+
+    private void addExplanations(List<String> found) {
+        boolean isCutOff = !parts.loop.current().isMember()
+                || parts.loop.end().progress().leader().isEmpty();
+        var mismatches = parts.features.bootstrap.formation().mismatches();
+        advice.get().or(() -> mismatches.advice().filter(text -> isCutOff)).ifPresent(found::add);
+        found.addAll(context.problems().explanations());
+        addAdviceOfFeatures(found);
+        // Without a late command, the holds would only repeat the problem.
+        CommandWaits waits = new CommandWaits(parts.loop);
+        waits.text().filter(text -> waits.isCommandLate()).ifPresent(found::add);
+    }
+
+    private List<String> warnings() {
+        List<String> found = new ArrayList<>();
+        advice.get().ifPresent(found::add);
+        found.addAll(context.problems().warnings());
+        addAdviceOfFeatures(found);
+        parts.loop.batcher().shedding().map(Capacity::describe).ifPresent(found::add);
+        double queries = parts.requests.reads().shedRate(context.host().nanoTime());
+        if (queries != 0) {
+            found.add("sheds load above about " + Math.max(1, Math.round(queries))
+                    + " queries per second, limited by the state machine");
+        }
+        return found;
+    }
+
+    private void addAdviceOfFeatures(List<String> found) {
+        parts.features.clocks.advice().text().ifPresent(found::add);
+        parts.features.migrations.advice().ifPresent(found::add);
+        parts.features.effects.consumers().advice().ifPresent(found::add);
+        parts.features.archiver().flatMap(Archiver::advice).ifPresent(found::add);
+    }
+
+    private static Optional<String> joined(List<String> findings) {
+        return findings.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", findings));
     }
 
     Optional<String> damage() {
@@ -95,15 +123,10 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private Optional<String> problem() {
-        Optional<String> repair = parts.features.repairs.describe();
-        Optional<String> difference = parts.features.guard.problem();
         Optional<String> hang = parts.features.ability.problem(context.host().nanoTime());
-        if (hang.isPresent()) {
-            return hang;
-        } else if (repair.isPresent()) {
-            return repair;
-        } else if (difference.isPresent()) {
-            return difference;
+        Optional<String> own = hang.or(parts.features.repairs::describe).or(parts.features.guard::problem);
+        if (own.isPresent()) {
+            return own;
         } else if (!parts.loop.current().isMember()) {
             return parts.features.restoredLog.problem().or(() -> Optional.of("not a member of the group"));
         } else if (parts.loop.end().progress().leader().isEmpty()) {
@@ -116,7 +139,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
                 .progress()
                 .fetch()
                 .map(fetch -> "fetches a snapshot from " + fetch.from())
-                .or(context.problems()::problem)
+                .or(() -> joined(context.problems().obstacles()))
                 .or(this::lag)
                 .or(parts.features.initialVersion::problem);
     }

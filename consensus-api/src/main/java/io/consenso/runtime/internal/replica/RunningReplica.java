@@ -46,6 +46,7 @@ import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.ConsumerReport;
+import io.consenso.runtime.proto.MemberReport;
 import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
@@ -365,10 +366,9 @@ public final class RunningReplica implements ServedReplica {
         return health.allAdvice();
     }
 
-    /** Returns the advice for remote clients, which includes the holds. */
     @Override
-    public Optional<String> advice() {
-        return health.adviceWithHolds();
+    public void describeHealth(MemberReport.Builder report) {
+        health.describe(report);
     }
 
     @Override
@@ -394,7 +394,7 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public Health health() {
         Surroundings.requireStack();
-        return withCallbacks(health.health());
+        return health.health();
     }
 
     /** Polls the health, because it is computed on demand and no event announces a change. */
@@ -435,16 +435,7 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public Health healthWithoutAdvice() {
-        return withCallbacks(health.withoutAdvice());
-    }
-
-    private Health withCallbacks(Health found) {
-        return context.callbacks()
-                .problem()
-                .filter(blocked -> found.isLive())
-                .map(blocked -> found.problem().map(other -> other + "; ").orElse("") + blocked)
-                .map(problem -> new Health(true, Optional.of(problem)))
-                .orElse(found);
+        return health.withoutAdvice();
     }
 
     public Optional<String> damage() {

@@ -22,7 +22,7 @@ final class HealthProblemsTest {
             return true;
         });
 
-        assertThat(problems.warnings()).contains("first");
-        assertThat(problems.explanations()).contains("first; second");
+        assertThat(problems.warnings()).containsExactly("first");
+        assertThat(problems.explanations()).containsExactly("first", "second");
     }
 }
