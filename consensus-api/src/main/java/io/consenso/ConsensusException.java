@@ -53,9 +53,22 @@ public abstract sealed class ConsensusException extends RuntimeException {
     public static final class ChangeRefused extends ConsensusException {
         private static final long serialVersionUID = 1L;
 
+        private final boolean isNotFound;
+
         /** Creates the exception with the reason. */
         public ChangeRefused(String message) {
+            this(message, false);
+        }
+
+        /** Creates the exception with the reason, and the result of {@link #isNotFound}. */
+        public ChangeRefused(String message, boolean isNotFound) {
             super(message);
+            this.isNotFound = isNotFound;
+        }
+
+        /** Returns whether {@link GroupAdmin#removeConsumer} was refused because the group has no such consumer. */
+        public boolean isNotFound() {
+            return isNotFound;
         }
 
         @Override

@@ -298,9 +298,7 @@ abstract class GroupCommand extends RemoteCommand {
                     admin.removeConsumer(consumer).join();
                     return "the consumer " + consumer + " is removed";
                 } catch (CompletionException e) {
-                    // A refusal has no code, so only its words distinguish this from a consumer that still runs.
-                    if (e.getCause() instanceof ConsensusException.ChangeRefused refusal
-                            && String.valueOf(refusal.getMessage()).startsWith("the group has no consumer")) {
+                    if (e.getCause() instanceof ConsensusException.ChangeRefused refusal && refusal.isNotFound()) {
                         return "no consumer " + consumer;
                     }
                     throw e;

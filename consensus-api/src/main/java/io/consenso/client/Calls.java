@@ -421,7 +421,7 @@ final class Calls {
             case REFUSED ->
                 call.request.hasFeed()
                         ? new ConsensusException.NotSupported("the member has no change feed: " + message)
-                        : new ConsensusException.ChangeRefused(message);
+                        : ClientFrame.refusal(failure);
             case REJECTED -> new ConsensusException.Rejected(failure.getMessage());
             case TOO_LARGE -> new ConsensusException.TooLarge(message);
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> new ConsensusException.OutcomeUnknown(message);

@@ -97,7 +97,7 @@ public final class ReplicaAdmin implements GroupAdmin {
         return switch (failure.getKind()) {
             case UNAVAILABLE ->
                 new ConsensusException.NotLeader(message, running.status().leader());
-            case REFUSED, TOO_LARGE -> new ConsensusException.ChangeRefused(message);
+            case REFUSED, TOO_LARGE -> ClientFrame.refusal(failure);
             case OUTCOME_UNKNOWN, REJECTED, UNRECOGNIZED -> new ConsensusException.OutcomeUnknown(message);
         };
     }

@@ -109,7 +109,8 @@ public final class Consumers implements StatePart {
         requireName(name);
         ConsumerRunner runner = runners.get(name);
         if (!isSupported()) {
-            throw new ConsensusException.ChangeRefused("the group has no consumers below version 4 of the library");
+            throw new ConsensusException.ChangeRefused(
+                    "the group has no consumers below version 4 of the library", true);
         } else if (runner != null && !runner.waitsAtLoss()) {
             throw new ConsensusException.ChangeRefused("the consumer " + name + " runs on " + context.self()
                     + " and would get all kept events again; first start the members without it");
@@ -178,7 +179,7 @@ public final class Consumers implements StatePart {
                 context.callbacks().complete(() -> removal.done().complete(name));
             } else {
                 String text = "the group has no consumer " + name + ", only " + positions.names();
-                context.callbacks().fail(removal.done(), new ConsensusException.ChangeRefused(text));
+                context.callbacks().fail(removal.done(), new ConsensusException.ChangeRefused(text, true));
             }
         }
     }

@@ -36,6 +36,8 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
     CompletableFuture<ClientReply.Builder> execute(ClientRequest request) {
         try {
             return begin(request).exceptionally(thrown -> failure(thrown, request));
+        } catch (ConsensusException.ChangeRefused e) {
+            return CompletableFuture.completedFuture(failure(e, request));
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(
                     failure(new ConsensusException.ChangeRefused(ForeignText.reason(e)), request));
@@ -130,11 +132,14 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
         String message = cause instanceof ConsensusException
                 ? String.valueOf(cause.getMessage())
                 : ForeignText.line(cause.toString());
-        return ClientReply.newBuilder()
-                .setFailure(ClientFailure.newBuilder()
-                        .setKind(kind(cause, request))
-                        .setBusy(request.hasQuery() && cause instanceof ConsensusException.Overloaded)
-                        .setMessage(message));
+        ClientFailure.Builder failure = ClientFailure.newBuilder()
+                .setKind(kind(cause, request))
+                .setBusy(request.hasQuery() && cause instanceof ConsensusException.Overloaded)
+                .setMessage(message);
+        if (request.hasRemoveConsumer() && cause instanceof ConsensusException.ChangeRefused refused) {
+            failure.setNotFound(refused.isNotFound());
+        }
+        return ClientReply.newBuilder().setFailure(failure);
     }
 
     private static ClientFailure.Kind kind(Throwable cause, ClientRequest request) {

@@ -7,8 +7,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.ClientRequestOrBuilder;
@@ -144,5 +147,13 @@ public record ClientFrame(ClientRequest request, Bytes query) {
             case 5 -> cursor.skip(Integer.BYTES);
             default -> throw new MalformedFrameException("the request of a client has an invalid tag");
         };
+    }
+
+    /** Returns the exception for a refused change. Release 0.5 says only in words that a consumer does not exist. */
+    public static ConsensusException.ChangeRefused refusal(ClientFailure failure) {
+        String message = ForeignText.line(failure.getMessage());
+        return new ConsensusException.ChangeRefused(
+                message,
+                failure.hasNotFound() ? failure.getNotFound() : message.startsWith("the group has no consumer"));
     }
 }
