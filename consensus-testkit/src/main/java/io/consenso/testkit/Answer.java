@@ -15,33 +15,29 @@ import java.util.function.Function;
  * A question to a state machine and its answer, each as one line of text. Equal answers have equal texts; different
  * answers have different texts unless their checksums collide.
  */
-record Answer(String asked, String text) {
+record Answer(String asked, String text, boolean isRejection) {
     private static final int BYTES_SHOWN_MAX = 60;
     private static final String THROWS = "throws ";
 
     static Answer toCommand(Function<Command, Bytes> machine, Command command, int position) {
         String asked = "command " + position + " (" + show(command.payload()) + ")";
         try {
-            return new Answer(asked, show(machine.apply(command)));
+            return new Answer(asked, show(machine.apply(command)), false);
         } catch (Exception e) {
             return new Answer(
                     asked,
-                    THROWS + show(Bytes.ofUtf8(String.valueOf(Rejected.by(e).getMessage()))));
+                    THROWS + show(Bytes.ofUtf8(String.valueOf(Rejected.by(e).getMessage()))),
+                    true);
         }
-    }
-
-    /** Returns whether the command was rejected with an exception. */
-    boolean isRejection() {
-        return text.startsWith(THROWS);
     }
 
     /** Queries the state machine. An exception counts as an answer, because it fails only this query. */
     static Answer toQuery(StateMachine machine, Bytes query, int position) {
         String asked = "the query (" + show(query) + ") after command " + position;
         try {
-            return new Answer(asked, show(machine.query(query)));
+            return new Answer(asked, show(machine.query(query)), false);
         } catch (Exception e) {
-            return new Answer(asked, THROWS + e.getClass().getName());
+            return new Answer(asked, THROWS + e.getClass().getName(), true);
         }
     }
 

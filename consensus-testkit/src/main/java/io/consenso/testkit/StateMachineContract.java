@@ -196,7 +196,7 @@ public abstract class StateMachineContract {
                 .as("command(random) and query(random) must give the same in any process")
                 .isEqualTo(Long.toString(workload.digest()));
         List<Answer> there =
-                lines.stream().skip(1).map(line -> new Answer("", line)).toList();
+                lines.stream().skip(1).map(line -> new Answer("", line, false)).toList();
         requireSame("the same commands give other replies in " + other.name(), here, there);
     }
 

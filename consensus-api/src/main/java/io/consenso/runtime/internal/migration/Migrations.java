@@ -16,6 +16,7 @@ import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.effects.CommandEffects;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.outcome.divergence.CallDigest;
 import io.consenso.runtime.internal.outcome.divergence.Outcomes;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.MigrationCodec;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -202,7 +204,7 @@ public final class Migrations implements StatePart {
         MigratingState target = state;
         try {
             withEffects(
-                    "applyPart",
+                    calls -> calls.endHidden("applyPart"),
                     () -> target.applyPart(version, Bytes.wrap(part.getChanges().toByteArray())));
         } catch (Exception e) {
             throw halting("applyPart", version, index, "correct it", e);
@@ -224,7 +226,7 @@ public final class Migrations implements StatePart {
         boolean isEmpty = !isRestored && apply.changes() == 0;
         try {
             if (Format.MIGRATIONS.isPartOf(logged)) {
-                withEffects("versionRaised", () -> machine.versionRaised(version));
+                withEffects(CallDigest::endVersionRaised, () -> machine.versionRaised(version));
             } else {
                 // Older builds leave this call out of the digest.
                 machine.versionRaised(version);
@@ -241,7 +243,7 @@ public final class Migrations implements StatePart {
     }
 
     /** Runs a call whose effects and writes enter the digest, unless it throws. */
-    private void withEffects(String method, Runnable call) {
+    private void withEffects(Consumer<CallDigest> end, Runnable call) {
         if (effects == null) {
             call.run();
             return;
@@ -254,7 +256,7 @@ public final class Migrations implements StatePart {
         } finally {
             effects.end(hasReturned);
         }
-        outcomes.endUpgrade(method);
+        outcomes.endUpgrade(end);
     }
 
     /** Returns whether a migration runs, and its state may be read now. */

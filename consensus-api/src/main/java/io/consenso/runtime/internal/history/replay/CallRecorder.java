@@ -78,7 +78,7 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
     void endVersion(long index) {
         if (version != replica.features().version()) {
             version = replica.features().version();
-            report(index, "versionRaised", null, null);
+            report(index, "versionRaised", Integer.toString(version), null, null);
         }
     }
 
@@ -131,7 +131,7 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
 
     @Override
     public void onReply(Command command, Reply reply) {
-        report(command.index(), "apply", command, reply);
+        report(command.index(), "apply", "", command, reply);
     }
 
     @Override
@@ -142,21 +142,27 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
     @Override
     public void end(String method) {
         digest.end(method);
-        switch (method) {
-            case "versionRaised" -> {}
-            // The rows of a migration are hidden until its version takes effect.
-            case "migrationBegan", "applyPart" -> clear();
-            default -> report(replica.index() + 1, method, null, null);
-        }
+        report(replica.index() + 1, method, "", null, null);
+    }
+
+    @Override
+    public void endVersionRaised() {
+        digest.endVersionRaised();
+    }
+
+    @Override
+    public void endHidden(String method) {
+        digest.endHidden(method);
+        clear();
     }
 
     @Override
     public void fail(String method, Exception thrown) {
         digest.fail(method, thrown);
-        report(replica.index() + 1, method, null, Reply.rejection(thrown));
+        report(replica.index() + 1, method, "", null, Reply.rejection(thrown));
     }
 
-    private void report(long index, String method, @Nullable Command command, @Nullable Reply reply) {
+    private void report(long index, String method, String arguments, @Nullable Command command, @Nullable Reply reply) {
         rows.replaceAll((table, written) -> Collections.unmodifiableMap(written));
         boolean isOfTimer = command != null && command.session() == 0;
         var call = new RecordedCall(
@@ -164,6 +170,7 @@ final class CallRecorder implements OutcomeObserver, CallDigest {
                 replica.timeMillis(),
                 version,
                 method,
+                arguments,
                 Optional.ofNullable(command),
                 isOfTimer ? Optional.of(replica.features().lastFiredTimer()) : Optional.empty(),
                 reply == null || reply.isRejection() ? Optional.empty() : Optional.of(reply.bytes()),

@@ -19,6 +19,7 @@ import java.util.Optional;
  * One call of the state machine, and what it has left behind.
  *
  * @param version the version of the application after the call
+ * @param arguments what the description shows after the method, if the call has no command
  * @param rows the last value of each written row, by table and key; empty for a deletion
  * @param timers the last value of each timer; empty for a cancelled one
  * @param changes how often {@code Effects.digest} has got each value
@@ -28,6 +29,7 @@ public record RecordedCall(
         long timeMillis,
         int version,
         String method,
+        String arguments,
         Optional<Command> command,
         Optional<String> firedTimer,
         Optional<Bytes> reply,
@@ -93,8 +95,7 @@ public record RecordedCall(
                 + firedTimer
                         .map(name -> "timer " + ForeignText.quoted(name) + ": ")
                         .orElse("")
-                + command.map(given -> show(schema.commands(), given.payload()))
-                        .orElse(method + (method.equals("versionRaised") ? "(" + version + ")" : "()"))
+                + command.map(given -> show(schema.commands(), given.payload())).orElse(method + "(" + arguments + ")")
                 + reply.map(bytes -> " -> " + show(schema.replies(), bytes)).orElse("")
                 + rejection.map(text -> " rejected: " + ForeignText.line(text)).orElse("");
     }

@@ -32,6 +32,15 @@ public interface CallDigest {
     /** Ends a call without a reply. */
     void end(String method);
 
+    default void endVersionRaised() {
+        end("versionRaised");
+    }
+
+    /** Ends a call of a migration, whose rows are hidden until its version takes effect. */
+    default void endHidden(String method) {
+        end(method);
+    }
+
     /** Ends a call without a reply that has thrown. */
     void fail(String method, Exception thrown);
 }

@@ -29,6 +29,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -225,18 +226,18 @@ public final class Outcomes implements StatePart, StateTrust {
     }
 
     /** Ends a call for a version. The comparison begins after the call in the entry that begins the first digest. */
-    public void endUpgrade(String method) {
+    public void endUpgrade(Consumer<CallDigest> end) {
         if (isFirstEntry) {
             calls.discard();
         }
-        calls.end(method);
+        end.accept(calls);
     }
 
     /** Lets the seals refute a build that declares a migration to a version that the group has reached without one. */
     public void migrationBegan(int version) {
         calls.begin();
         calls.change(Bytes.ofUtf8("migration to version " + version));
-        calls.end("migrationBegan");
+        calls.endHidden("migrationBegan");
     }
 
     private void useVersion(Version group) {
