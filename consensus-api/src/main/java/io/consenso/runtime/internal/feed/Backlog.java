@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.feed;
 
 import io.consenso.ForeignText;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.spi.Host;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import org.slf4j.Logger;
  */
 final class Backlog {
     private static final Logger LOG = ForeignText.logger(Feed.class);
-    private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final String name;
     private final Host host;
@@ -27,8 +27,8 @@ final class Backlog {
 
     // Apply lane only.
     private boolean isDisabled;
-    private long holdWarningAtNanos = Long.MIN_VALUE;
-    private long lossWarningAtNanos = Long.MIN_VALUE;
+    private final Backoff holdWarnings = Backoff.every(Duration.ofMinutes(10));
+    private final Backoff lossWarnings = Backoff.every(Duration.ofMinutes(10));
 
     /** The slowest consumer. */
     record Holder(String name, Place handled) {}
@@ -74,16 +74,14 @@ final class Backlog {
 
     private void warn(Holder slowest, boolean isLost) {
         long now = host.nanoTime();
-        if (isLost && now >= lossWarningAtNanos) {
-            lossWarningAtNanos = now + WARNING_PAUSE_NANOS;
+        if (isLost && lossWarnings.tryNow(now)) {
             LOG.error(
                     "{}: the consumer {} loses events, because it is behind by more than the retention and"
                             + " consumerBacklogBytesMax ({} bytes)",
                     name,
                     slowest.name(),
                     bytesMax);
-        } else if (!isLost && now >= holdWarningAtNanos) {
-            holdWarningAtNanos = now + WARNING_PAUSE_NANOS;
+        } else if (!isLost && holdWarnings.tryNow(now)) {
             LOG.warn("{}: the consumer {}", name, describe(slowest));
         }
     }

@@ -8,6 +8,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.memory.SharedBytes;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.FeedBudget;
 import io.consenso.runtime.internal.snapshot.HeaderReader;
 import io.consenso.runtime.proto.SnapshotHeader;
@@ -44,8 +45,6 @@ final class EventStore implements HeaderReader.Events {
     /** Freeing space costs a compaction and a snapshot, so it waits for this much, and for an eighth of the limit. */
     private static final long FREED_BYTES_MIN = 256 << 10;
 
-    private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
-
     private final String name;
     private final long heapBytesMax;
     private final RetentionBytes retention;
@@ -63,7 +62,7 @@ final class EventStore implements HeaderReader.Events {
     private long displacedBytes;
     private long unpublishedBytes;
     private long publishedIndex;
-    private long warningAtNanos = Long.MIN_VALUE;
+    private final Backoff warnings = Backoff.every(Duration.ofMinutes(10));
 
     // At the last publication.
     private volatile long bytes;
@@ -222,9 +221,7 @@ final class EventStore implements HeaderReader.Events {
     }
 
     private void warnOfSpace() {
-        long now = host.nanoTime();
-        if (now >= warningAtNanos) {
-            warningAtNanos = now + WARNING_PAUSE_NANOS;
+        if (warnings.tryNow(host.nanoTime())) {
             LOG.warn(
                     "{}: the feed drops its oldest events and keeps {} KiB, because the volume has little free space."
                             + " Subscribers that are further behind lose events; enlarge the volume, or use a named consumer",

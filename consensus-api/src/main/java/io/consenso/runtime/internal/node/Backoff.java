@@ -24,6 +24,11 @@ public final class Backoff {
         pauseNanos = firstNanos;
     }
 
+    /** Returns pauses of one length, for example between repeated warnings. */
+    public static Backoff every(Duration pause) {
+        return new Backoff(pause, pause);
+    }
+
     /** Returns the pauses for a request that was sent to a replica. */
     public static Backoff ofRequest() {
         return ofRequest(Long.MAX_VALUE);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. Reading takes no lock, because virtual threads check the health.
  */
 public final class HealthProblems {
-    private static final long LOG_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int SHOWN_MAX = 3;
 
     private final Host host;
@@ -63,7 +62,7 @@ public final class HealthProblems {
 
     private record Key(Kind kind, @Nullable PeerId peer) {}
 
-    private record Problem(String text, BooleanSupplier holds, long atNanos, long loggedAtNanos) {}
+    private record Problem(String text, BooleanSupplier holds, long atNanos, Backoff lines) {}
 
     public HealthProblems(Host host) {
         this.host = host;
@@ -84,11 +83,11 @@ public final class HealthProblems {
         long now = host.nanoTime();
         Key key = new Key(kind, peer);
         Problem before = reported.get(key);
-        long loggedAt = before != null && now - before.loggedAtNanos() < LOG_PAUSE_NANOS ? before.loggedAtNanos() : now;
+        Backoff lines = before == null ? Backoff.every(Duration.ofMinutes(1)) : before.lines();
         Map<Key, Problem> next = new LinkedHashMap<>(reported);
-        next.put(key, new Problem(ForeignText.line(text), holds, now, loggedAt));
+        next.put(key, new Problem(ForeignText.line(text), holds, now, lines));
         reported = next;
-        return before == null || loggedAt != before.loggedAtNanos();
+        return lines.tryNow(now);
     }
 
     /** Ends the problems of this kind. */

@@ -28,7 +28,7 @@ public final class SharedArchives {
         public final WorkQueue logs;
         public final WorkQueue snapshots;
         private final Optional<String> location;
-        private final Backoff warnings = new Backoff(Duration.ofMinutes(1), Duration.ofMinutes(1));
+        private final Backoff warnings = Backoff.every(Duration.ofMinutes(1));
         private int users;
 
         private Shared(Host host, ReplicaOptions options) {
