@@ -51,7 +51,7 @@ final class FoundingInquiry {
     private final int contactRounds;
 
     private boolean awaitsContacts;
-    private int rounds;
+    private int roundsLeft;
     private long endsAtNanos = LoopTask.NEVER;
 
     /** Asks no process if the storage has data, such as a restored backup, or if an autopilot decides on the founding. */
@@ -81,10 +81,9 @@ final class FoundingInquiry {
     private boolean add(Set<PeerId> peers, int roundsNeeded) {
         Set<PeerId> others = new TreeSet<>(peers);
         others.removeAll(founders.orElseThrow().voters());
-        int roundsLeft = asked.isEmpty() ? 0 : ROUNDS - rounds;
         boolean isNew = asked.addAll(others);
         if (isNew) {
-            rounds = ROUNDS - Math.max(roundsLeft, roundsNeeded);
+            roundsLeft = Math.max(roundsLeft, roundsNeeded);
             endsAtNanos = LoopTask.NEVER;
         }
         return isNew;
@@ -106,12 +105,12 @@ final class FoundingInquiry {
      * if it sleeps or has removed it. No timer runs for this, because an idle group acknowledges nothing.
      */
     Set<PeerId> takeDue(long nowNanos) {
-        return rounds == ROUNDS && backoff.tryNow(nowNanos) ? toAsk() : Set.of();
+        return roundsLeft == 0 && !asked.isEmpty() && backoff.tryNow(nowNanos) ? toAsk() : Set.of();
     }
 
     /** Counts a round of questions. */
     void onRound(long nowNanos) {
-        if (!asked.isEmpty() && rounds < ROUNDS && ++rounds == ROUNDS && mayTimeOut) {
+        if (roundsLeft > 0 && --roundsLeft == 0 && mayTimeOut) {
             endsAtNanos = nowNanos + LAST_WAIT_NANOS;
         }
     }
@@ -141,6 +140,6 @@ final class FoundingInquiry {
 
     /** Returns when {@link #takeDue} has a result again. */
     long dueAt() {
-        return rounds == ROUNDS ? backoff.dueAtNanos() : LoopTask.NEVER;
+        return roundsLeft == 0 && !asked.isEmpty() ? backoff.dueAtNanos() : LoopTask.NEVER;
     }
 }
