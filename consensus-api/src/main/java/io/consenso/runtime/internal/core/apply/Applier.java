@@ -159,8 +159,8 @@ final class Applier {
         if (batch.version().isPresent()) {
             applyVersionAndIdentity(batch, entry);
         }
-        long timeMillis = batch.logMillisAfter(sessions.timeMillis());
-        sessions.advanceTo(timeMillis, expired -> expire(expired, entry));
+        long stampedMillis = batch.logMillisAfter(sessions.timeMillis());
+        long timeMillis = sessions.advanceTo(stampedMillis, expired -> expire(expired, entry));
         int ordinal = 0;
         for (StatePart part : seeing) {
             ordinal = part.beforeCommands(entry, batch, timeMillis, ordinal);
