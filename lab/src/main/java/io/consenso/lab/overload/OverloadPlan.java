@@ -35,7 +35,8 @@ record OverloadPlan(
     enum SlowPart {
         NONE,
         APPLY,
-        DISK
+        DISK,
+        APPLY_OF_LEADER
     }
 
     /** What happens to the leader. */
@@ -47,7 +48,7 @@ record OverloadPlan(
     }
 
     static OverloadPlan draw(RandomGenerator random) {
-        return new OverloadPlan(
+        var plan = new OverloadPlan(
                 oneOf(random, 3, 3, 5),
                 oneOf(random, 2, 80, 300),
                 random.nextBoolean(),
@@ -56,9 +57,30 @@ record OverloadPlan(
                 oneOf(random, Callers.values()),
                 oneOf(random, 0, 0, 2),
                 oneOf(random, 0, 0, 1, 3),
-                random.nextBoolean() ? SlowPart.NONE : oneOf(random, SlowPart.values()),
+                random.nextBoolean() ? SlowPart.NONE : oneOf(random, SlowPart.NONE, SlowPart.APPLY, SlowPart.DISK),
                 random.nextInt(4) == 0 ? LeaderEvent.NONE : oneOf(random, LeaderEvent.values()),
                 random.nextInt(4) == 0);
+        return random.nextInt(25) == 1 ? plan.withSlowLeader() : plan;
+    }
+
+    /** Makes a slow leader the only fault. The peak is remote, because local callers stay with their slow member. */
+    private OverloadPlan withSlowLeader() {
+        return new OverloadPlan(
+                members,
+                roundTripMillis,
+                hasRegions,
+                limit,
+                Math.max(2, peak),
+                Callers.CLIENTS,
+                retries,
+                0,
+                SlowPart.APPLY_OF_LEADER,
+                LeaderEvent.NONE,
+                false);
+    }
+
+    boolean hasSlowLeader() {
+        return slow == SlowPart.APPLY_OF_LEADER;
     }
 
     @SafeVarargs

@@ -105,6 +105,8 @@ public final class OverloadTrial {
         require(plan.isLossy() || copies <= (keptLeader ? 1.1 : 2), "traffic: payloads are sent " + copies + " times");
         if (!plan.hasFaults()) {
             require(keptLeader, "election: load alone has deposed the leader");
+        }
+        if (!plan.hasFaults() || plan.hasSlowLeader()) {
             boolean isEvenPeak = plan.peak() > 0 && plan.largeCommands() == 0;
             require(
                     !isEvenPeak || goodput >= CAPACITY / 2.0,
@@ -117,9 +119,9 @@ public final class OverloadTrial {
             LinkOptions lossy = SimulatedTestbed.link(speeds).withLoss(0.03).withDuplication(0.03);
             connect(lossy.withReplay(0.01, OpenLoad.TIMEOUT).withInOrder(false).withTail(0.1, Duration.ofMillis(500)));
         }
-        SimulatedNode slow = callers.get(random.nextInt(plan.members()));
+        SimulatedNode slow = callers.get(plan.hasSlowLeader() ? 0 : random.nextInt(plan.members()));
         switch (plan.slow()) {
-            case APPLY -> slow.workTakes(Work.APPLY, Duration.ofMillis(300));
+            case APPLY, APPLY_OF_LEADER -> slow.workTakes(Work.APPLY, Duration.ofMillis(300));
             case DISK -> slow.disk().options(slow.disk().options().withSync(Duration.ofMillis(300), Duration.ZERO));
             case NONE -> {}
         }

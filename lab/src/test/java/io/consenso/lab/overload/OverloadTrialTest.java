@@ -31,6 +31,7 @@ final class OverloadTrialTest {
     @CsvSource({
         "RAFT, 121, senders without an answer join an overload",
         "RAFT, 136, a steady load has gaps",
+        "PAXOS, 17, the leader applies more slowly than its followers",
         "RAFT, 1154, a narrow link loses appends",
         "RAFT, 1811, several senders are far apart",
         "RAFT, 2328, distant senders share a slow state machine",
