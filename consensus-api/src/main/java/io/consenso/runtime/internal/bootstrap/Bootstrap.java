@@ -8,11 +8,13 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Standing;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.LoopLane;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.ReadyExecutor;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.StorageMismatch;
@@ -23,6 +25,7 @@ import java.util.function.Consumer;
 
 /** Connects the {@link GroupFormation} with the loop, and starts the engine as soon as the storage has entered a group. */
 public final class Bootstrap extends LoopTask {
+    private final ReadyExecutor<?> executor;
     private final StoredState stored;
     private final CurrentEngine<?> current;
     private final GroupFormation formation;
@@ -38,17 +41,23 @@ public final class Bootstrap extends LoopTask {
     private volatile Optional<Membership> founding;
 
     /** Begins to form the group, unless the storage belongs to a member. The newest snapshot must be restored. */
-    public Bootstrap(ReplicaLoop<?> loop) {
-        this(loop, () -> false);
+    public Bootstrap(TaskContext loop, ReplicaLog log, CurrentEngine<?> current, ReadyExecutor<?> executor) {
+        this(loop, log, current, executor, () -> false);
     }
 
     /** Forms no group while the condition holds. Its owner must activate this task afterwards. */
-    public Bootstrap(ReplicaLoop<?> loop, BooleanSupplier isHeld) {
+    public Bootstrap(
+            TaskContext loop,
+            ReplicaLog log,
+            CurrentEngine<?> current,
+            ReadyExecutor<?> executor,
+            BooleanSupplier isHeld) {
         super(loop);
+        this.executor = executor;
         this.isHeld = isHeld;
-        stored = loop.log().stored();
-        current = loop.current();
-        formation = new GroupFormation(loop.context(), loop.setup(), loop.log(), loop.frames(), isHeld);
+        stored = log.stored();
+        this.current = current;
+        formation = new GroupFormation(loop.context(), loop.setup(), log, loop.frames(), isHeld);
         joinHandshake = formation.joinHandshake();
         inquiry = new GroupIdInquiry(loop.context());
         founding = formation.founding();
@@ -132,7 +141,7 @@ public final class Bootstrap extends LoopTask {
 
     @Override
     protected void beforeMessages(Ready<?> ready, long nowNanos) {
-        formation.handshakes().takeReplies().forEach(loop.executor()::sendAfterWrite);
+        formation.handshakes().takeReplies().forEach(executor::sendAfterWrite);
     }
 
     @Override

@@ -6,8 +6,9 @@ import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogEnd;
@@ -19,8 +20,11 @@ import org.slf4j.Logger;
 public final class RemovalNotices extends LoopTask {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.member.RemovalNotices");
 
-    public RemovalNotices(ReplicaLoop<?> loop) {
+    private final CurrentEngine<?> current;
+
+    public RemovalNotices(TaskContext loop, CurrentEngine<?> current) {
         super(loop);
+        this.current = current;
     }
 
     @Override
@@ -53,7 +57,7 @@ public final class RemovalNotices extends LoopTask {
     }
 
     private void onRemoved(PeerId from, long membershipIndex) {
-        if (loop.current().learnOfRemoval(membershipIndex)) {
+        if (current.learnOfRemoval(membershipIndex)) {
             loop.activateAll();
             LOG.info(
                     "{}: was removed from the group, according to {}; this replica can be stopped",

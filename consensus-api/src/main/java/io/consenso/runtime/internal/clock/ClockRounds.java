@@ -10,8 +10,9 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.clock.GroupClock.Reading;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.AppliedPosition;
+import io.consenso.runtime.internal.core.loop.EntryFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
@@ -95,16 +96,16 @@ public final class ClockRounds extends LoopTask {
 
     private record Answer(Reading reading, long askedAtNanos) {}
 
-    public ClockRounds(ReplicaLoop<?> loop) {
+    public ClockRounds(TaskContext loop, EntryFields fields) {
         super(loop);
         context = loop.context();
         protocol = loop.setup().engine();
-        clock = new GroupClock(context.node().host(), loop.apply().position());
+        clock = new GroupClock(context.node().host(), loop.appliedState().position());
         advice = new ClockAdvice(context, clock);
         unchecked = loop.holds().create("a comparison of the clocks", Holds.Scope.PROPOSALS);
         waitNanos = loop.setup().timeoutNanos() / 4;
         answerNanosMax = Math.max(ANSWER_NANOS_MIN, 4 * loop.setup().timeoutNanos());
-        loop.batcher().fields().takeTimeFrom(() -> checkedMillis);
+        fields.takeTimeFrom(() -> checkedMillis);
     }
 
     public GroupClock clock() {
@@ -178,7 +179,8 @@ public final class ClockRounds extends LoopTask {
 
     private void ask(Membership members, long nowNanos) {
         askAtNanos = nowNanos + waitNanos;
-        boolean hasGroupVersion = Format.CLOCK_READINGS.isPartOf(loop.apply().version());
+        boolean hasGroupVersion =
+                Format.CLOCK_READINGS.isPartOf(loop.appliedState().version());
         for (PeerId voter : members.voters()) {
             if (isAwaited(voter) && (hasGroupVersion || loop.peers().of(voter).supports(Format.CLOCK_READINGS))) {
                 send(voter, ClockReading.newBuilder().setAskedAtNanos(nowNanos));
@@ -223,8 +225,8 @@ public final class ClockRounds extends LoopTask {
             }
         }
         // The log time may have to break a tie.
-        boolean mayLackLogTime =
-                progress.role() == Role.CANDIDATE || (isLeader && !loop.apply().hasAppliedInheritedLog());
+        boolean mayLackLogTime = progress.role() == Role.CANDIDATE
+                || (isLeader && !loop.appliedState().hasAppliedInheritedLog());
         if (isConfirmed || agreeing == readings.size() || !mayLackLogTime) {
             clock.decide(own, readings, voters);
             close(members, isConfirmed || (awaited == 0 && agreeing == readings.size()), nowNanos);

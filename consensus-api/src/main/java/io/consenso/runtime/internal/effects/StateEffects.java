@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.effects;
 import io.consenso.ConsensusException;
 import io.consenso.EffectSource;
 import io.consenso.Version;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.runtime.internal.feed.Feed;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateEffects implements StatePart {
     private static final int PAGE_BYTES = 32 << 10;
 
-    private final ApplyLane apply;
+    private final StateAccess apply;
     private final Outcomes outcomes;
     private final GroupTimers timers;
     private final @Nullable CommandEffects effects;
@@ -41,7 +41,7 @@ public final class StateEffects implements StatePart {
     private final Consumer<Timer> onParked;
 
     /** Attaches the effects to the state machine, if it takes any. */
-    public StateEffects(ReplicaContext context, ApplyLane apply, Outcomes outcomes, GroupTimers timers) {
+    public StateEffects(ReplicaContext context, StateAccess apply, Outcomes outcomes, GroupTimers timers) {
         this.apply = apply;
         this.outcomes = outcomes;
         this.timers = timers;

@@ -6,7 +6,7 @@ import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.proto.ConsumerChange;
 import io.consenso.runtime.proto.EntryHeader;
@@ -18,7 +18,7 @@ public final class ConsumerProposals extends LoopTask {
     private final PendingChanges pending;
     private final DiskSpace space;
 
-    public ConsumerProposals(ReplicaLoop<?> loop, Consumers consumers, DiskSpace space) {
+    public ConsumerProposals(TaskContext loop, Consumers consumers, DiskSpace space) {
         super(loop);
         this.consumers = consumers;
         this.space = space;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.feed;
 
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,10 +15,10 @@ public final class SpaceWatch {
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Feed feed;
-    private final ApplyLane apply;
+    private final StateAccess apply;
     private boolean isArmed;
 
-    public SpaceWatch(Feed feed, ApplyLane apply) {
+    public SpaceWatch(Feed feed, StateAccess apply) {
         this.feed = feed;
         this.apply = apply;
     }

@@ -7,7 +7,7 @@ import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.Backoff;
 import java.util.Optional;
 
@@ -33,9 +33,9 @@ public final class CatchUp extends LoopTask {
     /** The leader that is asked for the goal; empty once the goal is known. */
     private Optional<PeerId> asked = Optional.empty();
 
-    public CatchUp(ReplicaLoop<?> loop) {
+    public CatchUp(TaskContext loop, CurrentEngine<?> current) {
         super(loop);
-        current = loop.current();
+        this.current = current;
         hasState = loop.setup().kind().hasState();
     }
 

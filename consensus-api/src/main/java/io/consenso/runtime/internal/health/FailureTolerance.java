@@ -10,7 +10,7 @@ import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.space.DiskSpace;
@@ -44,7 +44,7 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
      * @param isSound whether this replica has caught up, and its state is not disputed
      */
     public FailureTolerance(
-            ReplicaLoop<?> loop, Pacing pacing, DiskSpace space, ServingAbility ability, BooleanSupplier isSound) {
+            TaskContext loop, Pacing pacing, DiskSpace space, ServingAbility ability, BooleanSupplier isSound) {
         super(loop);
         this.pacing = pacing;
         this.space = space;

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.health;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.leadership.HandOverReason;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -47,7 +47,7 @@ public final class HangingLeader extends LoopTask {
     /** The last leader that was replaced while it hung, until it recovers or leaves. */
     private Optional<PeerId> predecessor = Optional.empty();
 
-    public HangingLeader(ReplicaLoop<?> loop, ServingAbility ability, LeadershipTransfer transfer) {
+    public HangingLeader(TaskContext loop, ServingAbility ability, LeadershipTransfer transfer) {
         super(loop);
         this.ability = ability;
         this.transfer = transfer;

@@ -4,9 +4,10 @@ package io.consenso.runtime.internal.health;
 
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.PeerFlag;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Loop lane only, unless a method says otherwise.
  */
 public final class ServingAbility extends LoopTask implements EnvelopeFields {
+    private final StateAccess apply;
     private final ReplicaContext context;
     private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
 
@@ -37,8 +39,9 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     private boolean isAble = true;
     private boolean isStateHanging;
 
-    public ServingAbility(ReplicaLoop<?> loop) {
+    public ServingAbility(TaskContext loop, StateAccess apply) {
         super(loop);
+        this.apply = apply;
         context = loop.context();
         allowanceNanos = Math.max(0, context.deadline(0) - ReplicaContext.HANGING_NANOS);
     }
@@ -75,9 +78,8 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
             return Optional.of("the disk hangs");
         }
         long longAgo = nowNanos - ReplicaContext.HANGING_NANOS;
-        boolean hangs = loop.apply().isBusySince(longAgo)
-                || decodingLateAt < longAgo
-                || isStateHanging(nowNanos - allowanceNanos);
+        boolean hangs =
+                apply.isBusySince(longAgo) || decodingLateAt < longAgo || isStateHanging(nowNanos - allowanceNanos);
         return hangs ? Optional.of("the state machine or a callback hangs") : Optional.empty();
     }
 
@@ -91,8 +93,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
 
     /** Returns since when the state is unavailable, or {@link #NEVER}. To restore a fetched snapshot may take long. */
     long stateBusySince() {
-        return Math.min(
-                decodingLateAt, loop.apply().busySince(loop.progress().fetch().isEmpty()));
+        return Math.min(decodingLateAt, apply.busySince(loop.progress().fetch().isEmpty()));
     }
 
     /** Returns false if the member is known to be unable to serve. */
@@ -144,7 +145,7 @@ public final class ServingAbility extends LoopTask implements EnvelopeFields {
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
         isAsleep = !loop.clock().isRunning();
-        loop.apply().setBeforeTask(isAsleep ? this::checkLater : null);
+        apply.setBeforeTask(isAsleep ? this::checkLater : null);
         if (isAsleep && stateBusySince() != NEVER) {
             checkLater();
         }

@@ -7,13 +7,16 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Succession;
+import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -45,10 +48,12 @@ public final class CommitWatch extends LoopTask {
     /** In Raft, the former leader has the longest log and would often win again. */
     private static final int ABSTAIN_TIMEOUTS = 3;
 
+    private final CurrentEngine<?> current;
+    private final ReplicaLog log;
     private final String name;
     private final SuccessorSearch search;
     private final DiskSpace space;
-    private final LogTail tail;
+    private final LogView tail;
     private final long timeoutNanos;
 
     private long commitIndex;
@@ -65,13 +70,22 @@ public final class CommitWatch extends LoopTask {
      *
      * @param isRestoring whether this replica restores a fetched snapshot
      */
-    public CommitWatch(ReplicaLoop<?> loop, DiskSpace space, LeadershipTransfer transfer, BooleanSupplier isRestoring) {
+    public CommitWatch(
+            TaskContext loop,
+            ReplicaLog log,
+            CurrentEngine<?> current,
+            FrameRouter<?> router,
+            DiskSpace space,
+            LeadershipTransfer transfer,
+            BooleanSupplier isRestoring) {
         super(loop);
+        this.current = current;
+        this.log = log;
         this.space = space;
         name = loop.context().name();
-        tail = loop.log().tail();
+        tail = loop.tail();
         timeoutNanos = loop.setup().timeoutNanos();
-        search = new SuccessorSearch(loop, space, transfer, isRestoring);
+        search = new SuccessorSearch(loop, log, current, router, space, transfer, isRestoring);
     }
 
     @Override
@@ -94,9 +108,9 @@ public final class CommitWatch extends LoopTask {
         Succession message =
                 Headers.parse(envelope.content(), Succession.parser()).header();
         if (!loop.isLeader()) {
-            search.receive(from, loop.log().stored().peers().counts(from, envelope.storageId()), message);
+            search.receive(from, log.stored().peers().counts(from, envelope.storageId()), message);
         } else if (message.getStep() == Succession.Step.OFFER) {
-            onOffer(message, loop.engine(), loop.progress());
+            onOffer(message, current.get(), loop.progress());
         }
     }
 

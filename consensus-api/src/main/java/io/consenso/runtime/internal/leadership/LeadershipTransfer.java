@@ -9,9 +9,11 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.LoopEnd;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.PeerView;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -49,6 +51,7 @@ public final class LeadershipTransfer extends LoopTask {
      */
     static final long PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
 
+    private final CurrentEngine<?> current;
     private final ReplicaContext context;
     private final DiskSpace space;
     private final Predicate<PeerId> canServe;
@@ -95,13 +98,15 @@ public final class LeadershipTransfer extends LoopTask {
         }
     }
 
-    public LeadershipTransfer(ReplicaLoop<?> loop, DiskSpace space, Predicate<PeerId> canServe) {
+    public LeadershipTransfer(
+            TaskContext loop, CurrentEngine<?> current, LoopEnd end, DiskSpace space, Predicate<PeerId> canServe) {
         super(loop);
+        this.current = current;
         context = loop.context();
         this.space = space;
         this.canServe = canServe;
         preferenceAt = context.host().nanoTime() + PREFERENCE_NANOS;
-        loop.end().handOverWith(this::resign);
+        end.handOverWith(this::resign);
     }
 
     /** Hands leadership over to this voter. Any thread. */
@@ -185,12 +190,12 @@ public final class LeadershipTransfer extends LoopTask {
         List<PeerId> avoided = voters(voter ->
                 !canServe.test(voter) || (hasPrompt && mayLead(voter, nowNanos) && !isPrompt(voter, nowNanos)));
         isAvoiding = !avoided.isEmpty();
-        loop.engine().avoidAsLeaders(Set.copyOf(avoided));
+        current.get().avoidAsLeaders(Set.copyOf(avoided));
     }
 
     private void transferTo(PeerId voter, long nowNanos) {
         restrictSuccessors(false, nowNanos);
-        loop.engine().transferLeadership(voter);
+        current.get().transferLeadership(voter);
     }
 
     private synchronized boolean isIdle() {
@@ -200,7 +205,7 @@ public final class LeadershipTransfer extends LoopTask {
     /** Starts what was requested since the last poll. The engine refuses proposals afterwards. */
     @Override
     protected synchronized void afterProposals(long nowNanos) {
-        Engine<?> engine = loop.engine();
+        Engine<?> engine = current.get();
         Progress progress = loop.progress();
         for (Request request : requests) {
             // A voter that seems to hang may only be in a slow call, so it has until the deadline.
@@ -266,7 +271,7 @@ public final class LeadershipTransfer extends LoopTask {
     protected void beforeMessages(Ready<?> ready, long nowNanos) {
         if (!isIdle()) {
             // This replica may stop soon.
-            loop.executor().sendCommitNotices();
+            loop.sendCommitNotices();
         }
     }
 

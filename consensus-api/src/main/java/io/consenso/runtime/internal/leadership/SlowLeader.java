@@ -6,7 +6,8 @@ import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.internal.flow.ApplyCost;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.Headers;
@@ -47,10 +48,10 @@ public final class SlowLeader extends LoopTask {
     /** The cause may follow the leadership, so a voter that has answered does not report at once when it leads. */
     private long quietUntilNanos = Long.MIN_VALUE;
 
-    public SlowLeader(ReplicaLoop<?> loop, LeadershipTransfer transfer) {
+    public SlowLeader(TaskContext loop, LocalRequests requests, LeadershipTransfer transfer) {
         super(loop);
         this.transfer = transfer;
-        cost = loop.requests().groupCost();
+        cost = requests.groupCost();
         beganAtNanos = loop.context().host().nanoTime();
     }
 
@@ -71,7 +72,7 @@ public final class SlowLeader extends LoopTask {
         }
         long spent = cost.spentNanos() - spentNanos;
         boolean isSaturated =
-                spent > (nowNanos - beganAtNanos) / 3 * 2 || loop.apply().appliedIndex() < commitIndex;
+                spent > (nowNanos - beganAtNanos) / 3 * 2 || loop.appliedState().appliedIndex() < commitIndex;
         round++;
         beganAtNanos = nowNanos;
         spentNanos += spent;
@@ -87,7 +88,7 @@ public final class SlowLeader extends LoopTask {
                 .setStep(Succession.Step.PACE)
                 .setEpoch(progress.epoch())
                 .setRound(round)
-                .setAppliedIndex(loop.apply().appliedIndex())
+                .setAppliedIndex(loop.appliedState().appliedIndex())
                 .setCommandNanos(cost.nanos());
         for (PeerId voter : progress.membership().voters()) {
             // An older build may log the frame as invalid.
@@ -121,7 +122,7 @@ public final class SlowLeader extends LoopTask {
 
     /** Adds a report to the series. Returns whether it completes one in which this voter did much better. */
     private boolean outpaces(Succession pace) {
-        long applied = loop.apply().appliedIndex();
+        long applied = loop.appliedState().appliedIndex();
         if (reports == ROUNDS || pace.getEpoch() != last.getEpoch() || pace.getRound() != last.getRound() + 1) {
             reports = 0;
             firstAppliedIndex = applied;

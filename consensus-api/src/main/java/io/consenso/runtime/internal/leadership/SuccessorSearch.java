@@ -9,7 +9,9 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -37,12 +39,14 @@ final class SuccessorSearch {
     /** A voter counts as catching up until it has received none of the awaited entries for this many rounds. */
     private static final int STALLED_ROUNDS = 2;
 
+    private final FrameRouter<?> router;
+    private final CurrentEngine<?> current;
     private final EngineFactory<?> protocol;
     private final FrameSender frames;
     private final BooleanSupplier isRestoring;
     private final PeerId self;
     private final ReplicaLog log;
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final DiskSpace space;
     private final LeadershipTransfer transfer;
 
@@ -61,14 +65,23 @@ final class SuccessorSearch {
     private long stalledSinceRound;
     private boolean hasFetched;
 
-    SuccessorSearch(ReplicaLoop<?> loop, DiskSpace space, LeadershipTransfer transfer, BooleanSupplier isRestoring) {
+    SuccessorSearch(
+            TaskContext loop,
+            ReplicaLog log,
+            CurrentEngine<?> current,
+            FrameRouter<?> router,
+            DiskSpace space,
+            LeadershipTransfer transfer,
+            BooleanSupplier isRestoring) {
         this.loop = loop;
+        this.router = router;
+        this.current = current;
         this.space = space;
         this.transfer = transfer;
         this.isRestoring = isRestoring;
         self = loop.context().self();
         protocol = loop.setup().engine();
-        log = loop.log();
+        this.log = log;
         frames = loop.frames();
     }
 
@@ -126,10 +139,7 @@ final class SuccessorSearch {
         supporters.clear();
         isOffered = false;
         // A disk that has nothing to write may hang, too.
-        isWriting = isStalled
-                && log.isWritten()
-                && !space.isLow(self)
-                && !loop.current().isSuspended();
+        isWriting = isStalled && log.isWritten() && !space.isLow(self) && !current.isSuspended();
         if (isWriting) {
             log.stored().writeAgain();
         }
@@ -143,7 +153,7 @@ final class SuccessorSearch {
      */
     private boolean isStalled(Succession request) {
         long received = Math.min(log.tail().lastIndex(), request.getAwaitedIndex());
-        long refused = loop.router().memoryRefusals();
+        long refused = router.memoryRefusals();
         if (request.getEpoch() != round.getEpoch()
                 || request.getAwaitedIndex() != round.getAwaitedIndex()
                 || received != receivedIndex

@@ -10,9 +10,11 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.bootstrap.Bootstrap;
 import io.consenso.runtime.internal.bootstrap.GroupFormation;
 import io.consenso.runtime.internal.bootstrap.Hello;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.version.VersionAgreement;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.function.BooleanSupplier;
 
 /** Passes changes of the members to the engine: those that are requested, missing storage ids, and replaced disks. */
 public final class MembershipChanges extends LoopTask {
+    private final CurrentEngine<?> current;
     private final MembershipRequests changes;
     private final StorageIdProposal storageIds;
     private final DiskReplacementRequests replacements;
@@ -31,16 +34,22 @@ public final class MembershipChanges extends LoopTask {
      * @param takeOver begins to make this replica the only member, and returns whether it could
      */
     public MembershipChanges(
-            ReplicaLoop<?> loop, Bootstrap bootstrap, VersionAgreement versions, BooleanSupplier takeOver) {
+            TaskContext loop,
+            ReplicaLog log,
+            CurrentEngine<?> current,
+            Bootstrap bootstrap,
+            VersionAgreement versions,
+            BooleanSupplier takeOver) {
         super(loop);
+        this.current = current;
         ReplicaContext context = loop.context();
-        StoredState stored = loop.log().stored();
+        StoredState stored = log.stored();
         GroupFormation formation = bootstrap.formation();
         EngineFactory<?> protocol = loop.setup().engine();
         changes = new MembershipRequests(
-                context, stored, formation.joinHandshake(), protocol, versions, loop.apply()::version);
-        storageIds = new StorageIdProposal(stored.peers(), formation, versions, loop.apply()::version);
-        replacements = new DiskReplacementRequests(context, protocol, loop.log(), formation, this::change, takeOver);
+                context, stored, formation.joinHandshake(), protocol, versions, loop.appliedState()::version);
+        storageIds = new StorageIdProposal(stored.peers(), formation, versions, loop.appliedState()::version);
+        replacements = new DiskReplacementRequests(context, protocol, log, formation, this::change, takeOver);
         bootstrap.onHello(this::onHello);
     }
 
@@ -80,17 +89,17 @@ public final class MembershipChanges extends LoopTask {
     @Override
     protected void afterProposals(long nowNanos) {
         Progress progress = loop.progress();
-        boolean knowsVersion = loop.apply().hasAppliedInheritedLog();
+        boolean knowsVersion = loop.appliedState().hasAppliedInheritedLog();
         replacements.proceed(progress, changes.isSubmitted());
         if (isRequested()) {
             // A change invites processes, needs fresh reports of the versions, and runs at full speed.
             loop.activateAll();
             loop.peers().recheckAll();
             if (knowsVersion) {
-                changes.start(loop.engine(), progress);
+                changes.start(current.get(), progress);
             }
         }
-        storageIds.start(loop.engine(), progress, knowsVersion && !changes.isSubmitted());
+        storageIds.start(current.get(), progress, knowsVersion && !changes.isSubmitted());
     }
 
     @Override

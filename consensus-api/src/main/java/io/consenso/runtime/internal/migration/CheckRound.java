@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.migration;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.MigrationAnswer;
@@ -31,7 +31,7 @@ final class CheckRound {
     /** How long a member may be checking before that is reported, if no commands wait for it. */
     private static final long PENDING_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final MigrationQuestion question;
     private final Set<PeerId> excused;
     private final Map<PeerId, MigrationAnswer> answers = new TreeMap<>();
@@ -43,7 +43,7 @@ final class CheckRound {
      *
      * @param excused the members for which the round does not wait
      */
-    CheckRound(ReplicaLoop<?> loop, MigrationPart last, boolean includesPart, Set<PeerId> excused) {
+    CheckRound(TaskContext loop, MigrationPart last, boolean includesPart, Set<PeerId> excused) {
         this.loop = loop;
         this.excused = excused;
         startNanos = loop.context().host().nanoTime();
@@ -61,7 +61,7 @@ final class CheckRound {
         }
         askAtNanos = nowNanos + REPEAT_NANOS;
         // A member answers only when it knows that the base is committed.
-        loop.executor().sendCommitNotices();
+        loop.sendCommitNotices();
         for (PeerId member : undecided()) {
             if (member.equals(loop.context().self())) {
                 self.accept(question);

@@ -5,9 +5,10 @@ package io.consenso.runtime.internal.migration;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.MigrationAnswer;
@@ -24,18 +25,18 @@ public final class MemberCheck extends LoopTask {
     private static final long EXPIRY_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final Migrations migrations;
-    private final ApplyLane apply;
-    private final ApplyLane.Watch watch;
+    private final StateAccess apply;
+    private final AppliedState.Watch watch;
     private @Nullable Request request;
     private boolean isRunning;
     private long notBeforeNanos = Long.MIN_VALUE;
 
     private record Request(MigrationQuestion question, Consumer<MigrationAnswer> reply, long expiryNanos) {}
 
-    public MemberCheck(ReplicaLoop<?> loop, Migrations migrations) {
+    public MemberCheck(TaskContext loop, StateAccess apply, Migrations migrations) {
         super(loop);
         this.migrations = migrations;
-        apply = loop.apply();
+        this.apply = apply;
         watch = apply.newWatch(this::announce);
     }
 

@@ -7,12 +7,12 @@ import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.Holds;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
-import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.apply.AppliedState;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.loop.EntryAppender;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -21,6 +21,7 @@ import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.MigrationAnswer;
 import io.consenso.runtime.proto.MigrationPart;
+import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
 import java.util.Objects;
@@ -47,12 +48,12 @@ public final class MigrationTurn extends LoopTask {
 
     private final ReplicaContext context;
     private final MemberCheck ownCheck;
-    private final LogTail tail;
-    private final ApplyLane apply;
+    private final LogView tail;
+    private final StateAccess apply;
     private final Migrations migrations;
     private final EntryAppender entries;
     private final Holds.Hold hold;
-    private final ApplyLane.Watch watch;
+    private final AppliedState.Watch watch;
     private final MigrationPace pace = new MigrationPace();
     private final Backoff retry = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
@@ -95,13 +96,13 @@ public final class MigrationTurn extends LoopTask {
         PROPOSED
     }
 
-    public MigrationTurn(ReplicaLoop<?> loop, Migrations migrations, MemberCheck ownCheck) {
+    public MigrationTurn(TaskContext loop, StateAccess apply, Migrations migrations, MemberCheck ownCheck) {
         super(loop);
         this.ownCheck = ownCheck;
         this.migrations = migrations;
         context = loop.context();
-        tail = loop.log().tail();
-        apply = loop.apply();
+        tail = loop.tail();
+        this.apply = apply;
         entries = loop.entries();
         hold = loop.holds().create("a part of a migration", Holds.Scope.COMMANDS);
         watch = apply.newWatch(this::announce);

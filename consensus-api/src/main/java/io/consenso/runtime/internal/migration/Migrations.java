@@ -11,8 +11,8 @@ import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.disk.PresumedDiskError;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.effects.CommandEffects;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -44,7 +44,7 @@ public final class Migrations implements StatePart {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.Migrations");
 
     private final ReplicaContext context;
-    private final ApplyLane apply;
+    private final StateAccess apply;
     private final ReplicatedState machine;
     private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
@@ -65,7 +65,7 @@ public final class Migrations implements StatePart {
     private volatile boolean hasNeverStopped;
     private boolean isRestored;
 
-    public Migrations(ReplicaContext context, ApplyLane apply, Outcomes outcomes, @Nullable CommandEffects effects) {
+    public Migrations(ReplicaContext context, StateAccess apply, Outcomes outcomes, @Nullable CommandEffects effects) {
         ReplicationStyle replication = apply.replication();
         this.apply = apply;
         this.outcomes = outcomes;

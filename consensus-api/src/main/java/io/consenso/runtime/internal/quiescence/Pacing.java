@@ -6,8 +6,10 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -23,6 +25,8 @@ import java.util.function.BooleanSupplier;
  * awake. Connects {@link Sleep}, {@link ClockSpeed} and {@link StopNotices} with the loop.
  */
 public final class Pacing extends LoopTask {
+    private final FrameRouter<?> router;
+    private final ReplicaLog log;
     private final ClockSpeed speed;
     private final Sleep sleep;
     private final StopNotices stops;
@@ -35,8 +39,10 @@ public final class Pacing extends LoopTask {
      *
      * @param isUrgent whether the application waits for something that needs the full speed
      */
-    public Pacing(ReplicaLoop<?> loop, BooleanSupplier isUrgent) {
+    public Pacing(TaskContext loop, ReplicaLog log, FrameRouter<?> router, BooleanSupplier isUrgent) {
         super(loop);
+        this.router = router;
+        this.log = log;
         this.isUrgent = isUrgent;
         ReplicaContext context = loop.context();
         long timeout = loop.setup().timeoutNanos();
@@ -81,7 +87,7 @@ public final class Pacing extends LoopTask {
             speed.speedUp(nowNanos);
         }
         long lastIndex = Math.max(
-                loop.log().tail().lastIndex(),
+                loop.tail().lastIndex(),
                 appended.isEmpty() ? 0 : appended.get(appended.size() - 1).index());
         speed.choose(ready, lastIndex, stops.hasLeader(ready.progress()), nowNanos);
     }
@@ -90,7 +96,7 @@ public final class Pacing extends LoopTask {
     protected void afterPoll(Progress progress, long nowNanos) {
         wakeAtNanos = sleep.afterPoll(progress, nowNanos);
         if (sleep.isAsleep()) {
-            loop.log().tail().release();
+            log.tail().release();
         }
     }
 
@@ -104,7 +110,7 @@ public final class Pacing extends LoopTask {
         Progress progress = loop.progress();
         if (envelope.kind() == Envelope.Kind.SLEEP) {
             boolean isIdle = loop.isIdle() && stops.hasLeader(progress);
-            sleep.onRequest(from, logEnd(envelope), progress, loop.log().tail().lastIndex(), isIdle, nowNanos);
+            sleep.onRequest(from, logEnd(envelope), progress, loop.tail().lastIndex(), isIdle, nowNanos);
         } else if (envelope.kind() == Envelope.Kind.ASLEEP) {
             sleep.onAnswer(from, logEnd(envelope), progress);
         } else if (StopNotices.isNotice(envelope)) {
@@ -118,7 +124,7 @@ public final class Pacing extends LoopTask {
 
     private void onStopNotice(PeerId from, LogEnd notice, Progress progress, long nowNanos) {
         if (stops.receive(from, notice, progress)) {
-            loop.router().disconnected(from);
+            router.disconnected(from);
             if (notice.getEpoch() >= progress.epoch()) {
                 speed.electAtFullSpeed(nowNanos);
             }
@@ -169,7 +175,7 @@ public final class Pacing extends LoopTask {
     @Override
     protected void onStop(ConsensusException.Halted reason) {
         speed.stop(loop.context().host().nanoTime());
-        if (loop.log().stored().isMember()) {
+        if (log.stored().isMember()) {
             stops.stopped(loop.progress(), loop.lane().lane());
         }
     }

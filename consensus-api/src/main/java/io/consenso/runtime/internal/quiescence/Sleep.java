@@ -7,7 +7,7 @@ import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import io.consenso.runtime.internal.core.loop.EngineClock;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogEnd;
@@ -43,7 +43,7 @@ final class Sleep {
 
     private final PeerId self;
     private final FrameSender frames;
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final EngineClock clock;
     private final ClockSpeed speed;
     private final long afterNanos;
@@ -73,7 +73,7 @@ final class Sleep {
     /**
      * @param afterNanos how long a group must be idle; {@link Long#MAX_VALUE} if it must not sleep
      */
-    Sleep(ReplicaLoop<?> loop, ClockSpeed speed, long afterNanos, long nowNanos) {
+    Sleep(TaskContext loop, ClockSpeed speed, long afterNanos, long nowNanos) {
         this.loop = loop;
         this.speed = speed;
         this.afterNanos = afterNanos;
@@ -237,7 +237,7 @@ final class Sleep {
         }
         return switch (progress.role()) {
             case LEADER -> idleSince + afterNanos;
-            case LEARNER, WITNESS -> loop.current().isMember() ? wakeOthers(progress, nowNanos) : Long.MAX_VALUE;
+            case LEARNER, WITNESS -> loop.isMember() ? wakeOthers(progress, nowNanos) : Long.MAX_VALUE;
             case FOLLOWER -> wakeSilentLeader(progress, nowNanos);
             case CANDIDATE -> Long.MAX_VALUE;
         };
@@ -287,8 +287,8 @@ final class Sleep {
         boolean getsNoMore = progress.role() == Role.WITNESS && isLeaderHeardAfterRefusal && refusal.equals(again);
         boolean isComplete = end.getEpoch() == progress.epoch() && (end.getIndex() == lastIndex || getsNoMore);
         // The leader takes a sleeping member for one that could answer at once.
-        boolean isApplying = loop.apply().appliedIndex() < progress.commitIndex()
-                && loop.apply().busySince(false) != Long.MAX_VALUE;
+        boolean isApplying = loop.appliedState().appliedIndex() < progress.commitIndex()
+                && loop.appliedState().busySince(false) != Long.MAX_VALUE;
         if (follows && isIdle && !isApplying && isComplete && afterNanos < Long.MAX_VALUE) {
             if (!isAsleep) {
                 // The task may have been idle during the last commits. Only later ones end the sleep.

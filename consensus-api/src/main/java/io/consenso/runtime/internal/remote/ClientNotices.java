@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.remote;
 import io.consenso.Membership;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the remote clients when the members change, so that an idle one can follow the group to other machines. */
@@ -13,7 +13,7 @@ public final class ClientNotices extends LoopTask {
     private volatile @Nullable ClientServer server;
     private boolean hasChanged;
 
-    public ClientNotices(ReplicaLoop<?> loop) {
+    public ClientNotices(TaskContext loop) {
         super(loop);
     }
 

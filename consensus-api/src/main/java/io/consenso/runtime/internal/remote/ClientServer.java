@@ -12,10 +12,12 @@ import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
 import io.consenso.runtime.internal.core.loop.ProposalBatcher;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.ClientBlock;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.RefusalFence;
 import io.consenso.runtime.internal.core.request.RemoteSessions;
@@ -54,9 +56,10 @@ public final class ClientServer implements Transport.Receiver {
     /** The commands of a client wait at most this long in the transport, where they delay clients of other groups. */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
+    private final FrameRouter<?> router;
     private final ReplicaContext context;
     private final ServedReplica replica;
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final RemoteSessions sessions;
     private final SnapshotServer snapshots;
     private final MemoryBudget.Account memory;
@@ -78,21 +81,24 @@ public final class ClientServer implements Transport.Receiver {
 
     public ClientServer(
             ServedReplica replica,
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            LocalRequests requests,
+            FrameRouter<?> router,
             SnapshotServer snapshots,
             MemberCalls members,
             Optional<Admission> admission) {
         context = loop.context();
         this.replica = replica;
         this.loop = loop;
-        sessions = loop.requests().remote();
+        this.router = router;
+        sessions = requests.remote();
         this.snapshots = snapshots;
         this.members = members;
         admin = new AdminCalls(context, replica);
         ReplicaOptions options = context.options();
         memory = context.node().clientMemory().openGroup();
-        calls = new RemoteCalls(context, loop.requests(), memory);
-        intake = new CommandIntake(context, replica, loop, admission);
+        calls = new RemoteCalls(context, requests, memory);
+        intake = new CommandIntake(context, replica, loop, router, admission);
         feed = new RemoteFeed(context, replica);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }
@@ -100,7 +106,7 @@ public final class ClientServer implements Transport.Receiver {
     @Override
     public void onFrame(PeerId from, Bytes frame) {
         if (!tryReceive(from, frame)) {
-            loop.router().dropped();
+            router.dropped();
         }
     }
 
@@ -113,7 +119,7 @@ public final class ClientServer implements Transport.Receiver {
         if (now - pausedAtNanos.computeIfAbsent(client, peer -> now) < PAUSE_NANOS_MAX) {
             return false;
         }
-        loop.router().dropped();
+        router.dropped();
         return true;
     }
 
@@ -134,7 +140,7 @@ public final class ClientServer implements Transport.Receiver {
             pausedAtNanos.remove(from);
             order(from, frame, release.get());
         } catch (MalformedFrameException e) {
-            loop.router().droppedInvalid(from, e);
+            router.droppedInvalid(from, e);
         }
         return true;
     }
@@ -221,7 +227,7 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     private boolean leads() {
-        return loop.end().progress().role() == Role.LEADER;
+        return loop.reportedProgress().role() == Role.LEADER;
     }
 
     private boolean acceptsCommands() {
@@ -233,7 +239,7 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     private ClientReply.Builder location(AwaitedCalls awaited) {
-        Progress progress = loop.end().progress();
+        Progress progress = loop.reportedProgress();
         Location.Builder location = Location.newBuilder()
                 .setSelf(context.self().value())
                 .setAwaited(awaited)
@@ -246,7 +252,7 @@ public final class ClientServer implements Transport.Receiver {
                 .setNoSpace(replica.spaceRefusal().orElse(""))
                 .setReady(replica.health().isReady())
                 .setHasState(progress.role() != Role.WITNESS
-                        && loop.end().fault().isEmpty()
+                        && loop.fault().isEmpty()
                         && context.identity().get().isPresent());
         for (PeerId member : progress.membership().members().keySet()) {
             context.transport().addressOf(member).ifPresent(address -> location.putAddresses(member.value(), address));

@@ -3,7 +3,8 @@
 package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -18,9 +19,10 @@ import java.util.Optional;
  * on a lane of their own, because a codec may be slow. The memory of the clients limits how many wait. Thread-safe.
  */
 final class CommandIntake {
+    private final FrameRouter<?> router;
     private final ReplicaContext context;
     private final ServedReplica replica;
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final Optional<Checking> checking;
 
     /** Written under the lock, so that the lane drops no task. */
@@ -28,16 +30,22 @@ final class CommandIntake {
 
     private record Checking(Admission admission, Host.Lane lane) {}
 
-    CommandIntake(ReplicaContext context, ServedReplica replica, ReplicaLoop<?> loop, Optional<Admission> admission) {
+    CommandIntake(
+            ReplicaContext context,
+            ServedReplica replica,
+            TaskContext loop,
+            FrameRouter<?> router,
+            Optional<Admission> admission) {
         this.context = context;
         this.replica = replica;
         this.loop = loop;
+        this.router = router;
         checking = admission.map(check -> new Checking(check, context.host().lane(context.name() + "-decode")));
     }
 
     void order(PeerId client, ClientBlock block) {
         if (checking.isEmpty()) {
-            loop.order(block);
+            router.order(block);
         } else if (!trySubmit(checking.get(), client, block)) {
             block.release().run();
         }
@@ -56,10 +64,10 @@ final class CommandIntake {
             replica.ability().beginDecoding();
             checked = isClosed ? Optional.empty() : Optional.of(check(admission, block.block()));
         } catch (MalformedFrameException e) {
-            loop.router().droppedInvalid(client, e);
+            router.droppedInvalid(client, e);
         } finally {
             replica.ability().endDecoding();
-            checked.ifPresentOrElse(accepted -> loop.order(block.with(accepted)), block.release());
+            checked.ifPresentOrElse(accepted -> router.order(block.with(accepted)), block.release());
         }
     }
 

@@ -8,7 +8,8 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.MemberChannel;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -40,8 +41,9 @@ public final class MemberCalls implements Transport.Receiver {
     private static final long REPEAT_NANOS = Duration.ofMillis(200).toNanos();
     private static final int CALLS_MAX = 1_024;
 
+    private final FrameRouter<?> router;
     private final ReplicaContext context;
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final ServedReplica replica;
     private final AdminCalls admin;
     private final MemberChannel channel;
@@ -69,13 +71,14 @@ public final class MemberCalls implements Transport.Receiver {
         }
     }
 
-    public MemberCalls(ServedReplica replica, ReplicaLoop<?> loop) {
+    public MemberCalls(ServedReplica replica, TaskContext loop, FrameRouter<?> router) {
         context = loop.context();
         this.loop = loop;
+        this.router = router;
         this.replica = replica;
         admin = new AdminCalls(context, replica);
         channel = new MemberChannel(context);
-        incoming = new IncomingCalls(context, channel, admin, loop.end()::progress);
+        incoming = new IncomingCalls(context, channel, admin, loop::reportedProgress);
         lane = context.host().lightLane(context.name() + "-calls");
     }
 
@@ -136,7 +139,7 @@ public final class MemberCalls implements Transport.Receiver {
     }
 
     private Optional<PeerId> target(Call call) {
-        return call.member.or(() -> loop.end().progress().leader());
+        return call.member.or(() -> loop.reportedProgress().leader());
     }
 
     /** Looks for the member that will execute the request. */
@@ -160,9 +163,9 @@ public final class MemberCalls implements Transport.Receiver {
     }
 
     private Optional<ConsensusException> refusal(Call call, Optional<PeerId> target) {
-        Optional<PeerId> leader = loop.end().progress().leader();
-        if (target.isEmpty() && loop.end().fault().isPresent()) {
-            return loop.end().fault().map(context::haltedFault);
+        Optional<PeerId> leader = loop.reportedProgress().leader();
+        if (target.isEmpty() && loop.fault().isPresent()) {
+            return loop.fault().map(context::haltedFault);
         } else if (target.filter(replica::isOld).isPresent()) {
             return Optional.of(new ConsensusException.NotLeader(
                     context.self() + " cannot forward the call, because " + target.get()
@@ -185,7 +188,7 @@ public final class MemberCalls implements Transport.Receiver {
                 onUndeliverable(from, call.getUndeliverable());
             }
         } catch (InvalidProtocolBufferException e) {
-            loop.router().droppedInvalid(from, e);
+            router.droppedInvalid(from, e);
         }
     }
 
@@ -194,13 +197,13 @@ public final class MemberCalls implements Transport.Receiver {
      * advances, which is long before the report would expire.
      */
     private void onUndeliverable(PeerId from, String reason) {
-        Progress before = loop.end().progress();
+        Progress before = loop.reportedProgress();
         HealthProblems.Kind kind = before.leader().equals(Optional.of(from))
                 ? HealthProblems.Kind.ENTRIES_DO_NOT_ARRIVE
                 : HealthProblems.Kind.PEER_CANNOT_SEND;
         long commitIndex = before.commitIndex();
         if (context.problems()
-                .report(kind, from, reason, () -> loop.end().progress().commitIndex() == commitIndex)) {
+                .report(kind, from, reason, () -> loop.reportedProgress().commitIndex() == commitIndex)) {
             LOG.warn("{}: {}", context.name(), ForeignText.line(reason));
         }
     }

@@ -7,9 +7,10 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.leadership.HandOverReason;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
 import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
@@ -54,6 +55,7 @@ public final class Convergence extends LoopTask {
     private static final long ASK_NANOS = Duration.ofMillis(100).toNanos();
     private static final long WARN_NANOS = Duration.ofSeconds(30).toNanos();
 
+    private final StoredState stored;
     private final DigestComparison digests;
     private final RunningDigest digest;
     private final SnapshotDemand demand;
@@ -81,12 +83,14 @@ public final class Convergence extends LoopTask {
     private long warnAtNanos = Long.MIN_VALUE;
 
     public Convergence(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            StoredState stored,
             DigestComparison digests,
             Snapshots snapshots,
             Repairs<?> repairs,
             LeadershipTransfer transfer) {
         super(loop);
+        this.stored = stored;
         this.transfer = transfer;
         this.digests = digests;
         demand = snapshots.demand();
@@ -104,7 +108,7 @@ public final class Convergence extends LoopTask {
         long nowNanos = loop.context().host().nanoTime();
         if (target != raised.application()) {
             target = raised.application();
-            cutIndex = loop.log().tail().lastIndex() + 1;
+            cutIndex = loop.tail().lastIndex() + 1;
             differing = null;
             endRound();
             warnAtNanos = nowNanos + WARN_NANOS;
@@ -124,7 +128,7 @@ public final class Convergence extends LoopTask {
     }
 
     private boolean isNeededFor(Version raised) {
-        Version group = loop.apply().version();
+        Version group = loop.appliedState().version();
         // A member that differs from a strict leader, and still takes part, has accepted the difference.
         boolean isAccepted = acceptsDifferences
                 || target == raised.application()
@@ -168,7 +172,7 @@ public final class Convergence extends LoopTask {
         if (differing != null) {
             differing.forEach(transfer::passOver);
         }
-        if (loop.log().tail().lastIndex() < cutIndex) {
+        if (loop.tail().lastIndex() < cutIndex) {
             loop.entries().tryAppend(EntryKind.EMPTY);
         } else if (differing == null || compactTo(cutIndex)) {
             ask();
@@ -232,7 +236,7 @@ public final class Convergence extends LoopTask {
     }
 
     private boolean isCompactedTo(long index) {
-        return loop.log().tail().floor().index() >= index;
+        return loop.tail().floor().index() >= index;
     }
 
     /** Returns whether the log is compacted up to this applied entry, and asks for that if it is not. */
@@ -252,8 +256,7 @@ public final class Convergence extends LoopTask {
     protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
         ConvergenceStep step =
                 Headers.parse(envelope.content(), ConvergenceStep.parser()).header();
-        if (step.getEpoch() != loop.progress().epoch()
-                || loop.log().stored().peers().isOther(from, envelope.storageId())) {
+        if (step.getEpoch() != loop.progress().epoch() || stored.peers().isOther(from, envelope.storageId())) {
             return;
         }
         if (question != null
@@ -262,7 +265,7 @@ public final class Convergence extends LoopTask {
             answers.put(from, step);
         } else if (loop.progress().leader().equals(Optional.of(from))
                 && !replacement.isRunning()
-                && step.getIndex() <= loop.apply().appliedIndex()) {
+                && step.getIndex() <= loop.appliedState().appliedIndex()) {
             answer(from, step, nowNanos);
         }
     }

@@ -6,7 +6,8 @@ import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.engine.LostEntry;
 import io.consenso.engine.LostEntry.Report;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.proto.EntryQuestion;
 import io.consenso.runtime.proto.EntryReport;
 import io.consenso.spi.Log;
@@ -38,7 +39,8 @@ final class EntrySearch {
     /** Limits the reads in one run of the loop. */
     private static final int READS_MAX = 64;
 
-    private final ReplicaLoop<?> loop;
+    private final StoredState stored;
+    private final TaskContext loop;
     private final StoredDamage damage;
     private final LogView log;
     private final Map<PeerId, Report> reports = new TreeMap<>();
@@ -50,10 +52,11 @@ final class EntrySearch {
     /** The epochs between this index and that entry are lost. */
     private long before = Long.MAX_VALUE;
 
-    EntrySearch(ReplicaLoop<?> loop, StoredDamage damage) {
+    EntrySearch(TaskContext loop, StoredState stored, StoredDamage damage) {
         this.loop = loop;
+        this.stored = stored;
         this.damage = damage;
-        log = loop.log().tail();
+        log = loop.tail();
     }
 
     /** Returns the question about the last damaged entry, if {@link #prepare} has found it. */
@@ -127,7 +130,7 @@ final class EntrySearch {
         EntryQuestion asked = question().orElseThrow();
         LostEntry lost = new LostEntry(
                 loop.context().self(),
-                loop.log().stored().engine(),
+                stored.engine(),
                 log,
                 asked.getIndex(),
                 asked.getIntactIndex(),

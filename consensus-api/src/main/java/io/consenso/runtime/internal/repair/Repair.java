@@ -10,9 +10,11 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.core.apply.StateRestore;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.runtime.internal.core.loop.LoopLane.Place;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.snapshot.SnapshotDemand;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.Log;
@@ -47,7 +49,9 @@ public final class Repair<M> extends IdleEngine<M> {
     private static final int QUESTIONS_PER_ELECTION_TIMEOUT = 4;
     private static final int QUESTIONS_BEFORE_WARNING = 40;
 
-    private final ReplicaLoop<?> loop;
+    private final StateRestore apply;
+    private final ReplicaLog log;
+    private final TaskContext loop;
     private final StoredDamage damage;
     private final SnapshotDemand demand;
     private final StoredDamage.Peers peers;
@@ -68,14 +72,22 @@ public final class Repair<M> extends IdleEngine<M> {
     private volatile boolean isApplyPaused;
     private volatile String step = "waits for its state machine and its disk";
 
-    Repair(ReplicaLoop<?> loop, StoredDamage damage, SnapshotDemand demand, StoredDamage.Peers peers) {
+    Repair(
+            TaskContext loop,
+            ReplicaLog log,
+            StateRestore apply,
+            StoredDamage damage,
+            SnapshotDemand demand,
+            StoredDamage.Peers peers) {
         super(loop.progress());
         this.loop = loop;
+        this.apply = apply;
+        this.log = log;
         this.damage = damage;
         this.demand = demand;
         this.peers = peers;
         before = loop.progress();
-        entries = new EntrySearch(loop, damage);
+        entries = new EntrySearch(loop, log.stored(), damage);
         search = new SnapshotSearch(loop.context(), loop.frames(), entries, peers.withData());
         cause = damage.cause();
         retryNanos = loop.setup().engine().electionTimeout().toNanos() / QUESTIONS_PER_ELECTION_TIMEOUT;
@@ -93,13 +105,13 @@ public final class Repair<M> extends IdleEngine<M> {
     /** Returns whether the repair can go on after a read of the log has failed, because it can replace that entry, too. */
     public boolean coversNewDamage() {
         entries.restart();
-        long applied = loop.apply().appliedIndex();
+        long applied = apply.appliedIndex();
         return damage.needsPeer(applied) && damage.isRepairable(applied, peers);
     }
 
     /** Returns whether an engine can start. */
     public boolean isFinished() {
-        return isFinished && loop.log().isWritten();
+        return isFinished && log.isWritten();
     }
 
     /** Returns the snapshot of the applied state with which the engine starts; empty if it applies the whole log. */
@@ -136,19 +148,19 @@ public final class Repair<M> extends IdleEngine<M> {
         if (!isPolled) {
             // Not in the constructor, which may run before the loop is complete.
             isPolled = true;
-            loop.apply().afterCurrentWork(() -> {
+            apply.afterCurrentWork(() -> {
                 isApplyPaused = true;
                 loop.lane().wake(Place.APART);
             });
         }
         isFinished = false;
-        Log.Batch change = isApplyPaused && loop.log().isWritten() ? advance() : Log.Batch.EMPTY;
+        Log.Batch change = isApplyPaused && log.isWritten() ? advance() : Log.Batch.EMPTY;
         batches += change.isEmpty() ? 0 : 1;
         Progress progress = new Progress(
                 before.role() == Role.LEADER || before.role() == Role.CANDIDATE ? Role.FOLLOWER : before.role(),
                 before.epoch(),
                 Optional.empty(),
-                Math.max(before.commitIndex(), loop.apply().appliedIndex()),
+                Math.max(before.commitIndex(), apply.appliedIndex()),
                 peers.members(),
                 List.of(),
                 List.of(),
@@ -160,7 +172,7 @@ public final class Repair<M> extends IdleEngine<M> {
     }
 
     private Log.Batch advance() {
-        LogPosition applied = loop.apply().applied();
+        LogPosition applied = apply.applied();
         boolean needsPeer = damage.needsPeer(applied.index());
         long needed = damage.neededOfPeer(applied.index());
         snapshot = demand.covering(0);
@@ -173,7 +185,7 @@ public final class Repair<M> extends IdleEngine<M> {
             demand.take();
         } else if (stored > applied.index()) {
             step = "restores a snapshot";
-        } else if (loop.log().tail().floor().index() < stored) {
+        } else if (loop.tail().floor().index() < stored) {
             step = "compacts its log";
             return loop.setup().engine().repair(damage.withLearnedEpoch(), applied);
         } else {
@@ -184,9 +196,9 @@ public final class Repair<M> extends IdleEngine<M> {
 
     /** A witness must not know more than the members with data. It needs only the members at its floor, if they are the same. */
     private Progress.Fetch lowered(Progress.Fetch offer, long needed) {
-        LogPosition floor = loop.log().tail().floor();
+        LogPosition floor = loop.tail().floor();
         Membership members = offer.meta().membership();
-        return !loop.log().stored().kind().hasState() && needed == floor.index() && members.index() <= needed
+        return !log.stored().kind().hasState() && needed == floor.index() && members.index() <= needed
                 ? new Progress.Fetch(offer.from(), new SnapshotMeta(needed, floor.epoch(), members))
                 : offer;
     }

@@ -8,13 +8,13 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.core.Holds;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StateRestore;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotNeed;
@@ -38,7 +38,7 @@ public final class Repairs<M> extends LoopTask {
 
     private final CurrentEngine<M> current;
     private final ReplicaLog log;
-    private final ApplyLane apply;
+    private final StateRestore apply;
     private final Snapshots snapshots;
     private final StoredDamage damage;
     private final SnapshotSupplier supplier;
@@ -46,15 +46,16 @@ public final class Repairs<M> extends LoopTask {
     private final Holds.Hold hold;
     private volatile @Nullable Repair<M> repair;
 
-    public Repairs(ReplicaLoop<M> loop, Snapshots snapshots) {
+    public Repairs(
+            TaskContext loop, ReplicaLog log, CurrentEngine<M> current, StateRestore apply, Snapshots snapshots) {
         super(loop);
         this.snapshots = snapshots;
-        current = loop.current();
-        log = loop.log();
-        apply = loop.apply();
+        this.current = current;
+        this.log = log;
+        this.apply = apply;
         damage = new StoredDamage(loop.context(), loop.setup(), log, snapshots.store());
         supplier = new SnapshotSupplier(loop.context(), loop.setup(), loop.frames(), log, apply, snapshots.demand());
-        replacement = new StateReplacement(loop, snapshots, damage);
+        replacement = new StateReplacement(loop, log.stored(), snapshots, damage);
         hold = loop.holds().create("the repair of damaged data", Holds.Scope.APPLYING);
         apply.onUnreadableEntry(this::reportUnreadable);
         snapshots.onStateDamaged(this::onStateDamaged);
@@ -118,7 +119,7 @@ public final class Repairs<M> extends LoopTask {
     }
 
     private void beginRepair(StoredDamage.Peers peers) {
-        Repair<M> begun = new Repair<>(loop, damage, snapshots.demand(), peers);
+        Repair<M> begun = new Repair<>(loop, log, apply, damage, snapshots.demand(), peers);
         hold.set(true);
         current.suspend(begun);
         repair = begun;

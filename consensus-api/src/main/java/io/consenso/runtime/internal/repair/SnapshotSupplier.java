@@ -10,7 +10,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.log.FrameSender;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
@@ -35,7 +35,7 @@ public final class SnapshotSupplier {
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final ReplicaLog log;
-    private final ApplyLane apply;
+    private final AppliedState apply;
     private final SnapshotDemand demand;
 
     /** The highest index that a peer needs in a snapshot, since the last call of {@link #takeMissingEntries}. */
@@ -46,7 +46,7 @@ public final class SnapshotSupplier {
             GroupSetup<?> setup,
             FrameSender frames,
             ReplicaLog log,
-            ApplyLane apply,
+            AppliedState apply,
             SnapshotDemand demand) {
         this.context = context;
         this.setup = setup;

@@ -6,7 +6,8 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.Holds;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.MalformedFrameException;
@@ -25,7 +26,8 @@ final class StateReplacement {
     private static final long ASK_NANOS = Duration.ofMillis(100).toNanos();
     private static final long OFFER_TIMEOUT_NANOS = Duration.ofMinutes(10).toNanos();
 
-    private final ReplicaLoop<?> loop;
+    private final StoredState stored;
+    private final TaskContext loop;
     private final Snapshots snapshots;
     private final StoredDamage damage;
     private final Holds.Hold hold;
@@ -40,8 +42,9 @@ final class StateReplacement {
     private long giveUpAtNanos = Long.MIN_VALUE;
     private volatile Optional<String> description = Optional.empty();
 
-    StateReplacement(ReplicaLoop<?> loop, Snapshots snapshots, StoredDamage damage) {
+    StateReplacement(TaskContext loop, StoredState stored, Snapshots snapshots, StoredDamage damage) {
         this.loop = loop;
+        this.stored = stored;
         this.snapshots = snapshots;
         this.damage = damage;
         hold = loop.holds().create("a copy of the leader's state", Holds.Scope.APPLYING);
@@ -49,10 +52,11 @@ final class StateReplacement {
 
     void begin(PeerId leader, long nowNanos) {
         hold.set(true);
-        neededIndex = loop.current().handedToApply() + 1;
+        neededIndex = loop.handedToApply() + 1;
         fetchedIndex = 0;
         giveUpAtNanos = nowNanos + OFFER_TIMEOUT_NANOS;
-        search = new SnapshotSearch(loop.context(), loop.frames(), new EntrySearch(loop, damage), List.of(leader));
+        search = new SnapshotSearch(
+                loop.context(), loop.frames(), new EntrySearch(loop, stored, damage), List.of(leader));
         String text = "replaces its state with that of the leader " + leader + " before the version rises, because"
                 + " their outcomes differ and haltOnDivergence is false";
         description = Optional.of(text);
@@ -84,11 +88,11 @@ final class StateReplacement {
         if (running == null || snapshots.transfer().isRestoring()) {
             return;
         }
-        if (fetchedIndex > 0 && loop.log().stored().copiedAt() == fetchedIndex) {
+        if (fetchedIndex > 0 && stored.copiedAt() == fetchedIndex) {
             copiedAt = fetchedIndex;
             end("has replaced its state with that of the leader at entry " + copiedAt
                     + "; its earlier replies, answers and events may contradict this state");
-        } else if (loop.apply().appliedIndex() >= neededIndex) {
+        } else if (loop.appliedState().appliedIndex() >= neededIndex) {
             end("has caught up by other means, and compares its state with the leader's again");
         } else if (nowNanos >= giveUpAtNanos) {
             end("keeps its state for now, because the leader has offered no snapshot");
@@ -107,7 +111,7 @@ final class StateReplacement {
             running.askNext(neededIndex, List.of(), nowNanos);
         }
         // The engine has not asked for this snapshot, so it must already have committed all entries in it.
-        snapshots.fetch(offer.filter(any -> fetchedIndex <= loop.current().handedToApply()), running::failed);
+        snapshots.fetch(offer.filter(any -> fetchedIndex <= loop.handedToApply()), running::failed);
     }
 
     void leaderChanged() {
@@ -123,6 +127,6 @@ final class StateReplacement {
         description = Optional.empty();
         snapshots.fetch(Optional.empty(), failed -> {});
         hold.set(false);
-        loop.apply().proceed();
+        loop.appliedState().proceed();
     }
 }

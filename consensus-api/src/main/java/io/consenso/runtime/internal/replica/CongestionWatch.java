@@ -3,9 +3,10 @@
 package io.consenso.runtime.internal.replica;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.EngineClock;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 
 /**
  * Keeps the engine from suspecting a peer whose heartbeats or answers wait behind other bytes, such as a long entry or
@@ -19,8 +20,11 @@ final class CongestionWatch extends LoopTask {
     /** Lets a link of 2 MB/s carry about as much as a send queue holds. */
     private static final int SILENT_TIMEOUTS_MAX = 32;
 
-    CongestionWatch(ReplicaLoop<?> loop) {
+    private final CurrentEngine<?> current;
+
+    CongestionWatch(TaskContext loop, CurrentEngine<?> current) {
         super(loop);
+        this.current = current;
     }
 
     @Override
@@ -49,7 +53,7 @@ final class CongestionWatch extends LoopTask {
         long explained = Math.min(2 * delay, SILENT_TIMEOUTS_MAX * timeout);
         if (explained > timeout / 2) {
             long time = clock.time(nowNanos);
-            loop.engine().excuseSilence(peer, time - explained, time - timeout / 2);
+            current.get().excuseSilence(peer, time - explained, time - timeout / 2);
         }
     }
 }

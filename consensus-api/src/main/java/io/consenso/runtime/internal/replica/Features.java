@@ -5,6 +5,9 @@ package io.consenso.runtime.internal.replica;
 import io.consenso.runtime.internal.bootstrap.Bootstrap;
 import io.consenso.runtime.internal.bootstrap.RemovalNotices;
 import io.consenso.runtime.internal.clock.ClockRounds;
+import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.effects.StateEffects;
@@ -51,7 +54,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Creates the features of a replica, and plugs them into its core. The two lists in this class name them all. */
+/**
+ * Creates the features of a replica, and plugs them into its core. The two lists in this class name them all. A feature sees the
+ * loop only as a {@code TaskContext}, so its further arguments show what else it may change.
+ */
 final class Features {
     final DiskSpace space;
     final LeadershipTransfer transfer;
@@ -73,6 +79,9 @@ final class Features {
     final InitialVersion initialVersion;
     final VersionProposals versionProposals;
     private final ReplicaLoop<?> loop;
+    private final StoredState stored;
+    private final CurrentEngine<?> current;
+    private final ApplyLane apply;
     private final IntactSnapshots store;
     private final StateCheck check;
     private Optional<Archiver> archiver = Optional.empty();
@@ -81,54 +90,70 @@ final class Features {
     Features(ReplicaLoop<?> loop, IntactSnapshots store, Optional<SnapshotStore.Stored> newest) throws IOException {
         this.loop = loop;
         this.store = store;
+        stored = loop.log().stored();
+        current = loop.current();
+        apply = loop.apply();
         ReplicaContext context = loop.context();
-        space = new DiskSpace(loop);
-        ability = new ServingAbility(loop);
-        transfer = new LeadershipTransfer(loop, space, ability::mayTakeOver);
-        catchUp = new CatchUp(loop);
-        clocks = new ClockRounds(loop);
-        digests = new DigestComparison(loop, catchUp, transfer);
+        space = new DiskSpace(loop, loop.requests());
+        ability = new ServingAbility(loop, apply);
+        transfer = new LeadershipTransfer(loop, current, loop.end(), space, ability::mayTakeOver);
+        catchUp = new CatchUp(loop, current);
+        clocks = new ClockRounds(loop, loop.batcher().fields());
+        digests = new DigestComparison(loop, stored, apply, catchUp, transfer);
         Outcomes outcomes = digests.outcomes();
         guard = outcomes.guard();
-        effects = new StateEffects(context, loop.apply(), outcomes, new GroupTimers(loop, clocks));
-        check = new StateCheck(loop, digests, effects);
+        effects = new StateEffects(
+                context,
+                apply,
+                outcomes,
+                new GroupTimers(loop, apply, loop.batcher().fields(), clocks));
+        check = new StateCheck(loop, apply, digests, effects);
         checks = new CheckRequests(loop, check);
         try {
-            migrations = new Migrations(context, loop.apply(), outcomes, effects.ofCommands());
-            snapshots =
-                    new Snapshots(loop, store, outcomes, check, effects.feed().map(Feed::snapshotEvents));
-            var oldest = new OldestVersion(loop, migrations::inEffect, snapshots.compaction());
+            migrations = new Migrations(context, apply, outcomes, effects.ofCommands());
+            snapshots = new Snapshots(
+                    loop,
+                    stored,
+                    current,
+                    apply,
+                    loop.requests(),
+                    loop.router(),
+                    store,
+                    outcomes,
+                    check,
+                    effects.feed().map(Feed::snapshotEvents));
+            var oldest = new OldestVersion(loop, stored, migrations::inEffect, snapshots.compaction());
             initialVersion = new InitialVersion(
                     loop,
+                    stored,
                     migrations::inEffect,
                     migrations::loggable,
                     oldest::isRestored,
                     () -> migrations.advice().isPresent());
             // Each part sees what the earlier ones have made of an entry or a version.
-            loop.apply()
-                    .register(List.of(
-                            new GroupEncoding(loop),
-                            oldest,
-                            outcomes,
-                            effects,
-                            effects.consumers(),
-                            migrations,
-                            check,
-                            snapshots.capture()));
+            apply.register(List.of(
+                    new GroupEncoding(loop, apply, loop.requests()),
+                    oldest,
+                    outcomes,
+                    effects,
+                    effects.consumers(),
+                    migrations,
+                    check,
+                    snapshots.capture()));
             snapshots.restoreAtStart(newest);
 
-            restoredLog = new RestoredLog(loop, snapshots.demand(), effects.feed());
-            bootstrap = new Bootstrap(loop, restoredLog::isPending);
+            restoredLog = new RestoredLog(loop, loop.log(), current, snapshots.demand(), effects.feed());
+            bootstrap = new Bootstrap(loop, loop.log(), current, loop.executor(), restoredLog::isPending);
             clientNotices = new ClientNotices(loop);
-            repairs = new Repairs<>(loop, snapshots);
+            repairs = new Repairs<>(loop, loop.log(), current, apply, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
             var versions = new VersionAgreement(context, loop.peers(), migrations::loggable, isFounding);
-            members = new MembershipChanges(loop, bootstrap, versions, repairs::takeOver);
-            versionProposals =
-                    new VersionProposals(loop, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
-            Pacing pacing = new Pacing(loop, members::isRequested);
+            members = new MembershipChanges(loop, loop.log(), current, bootstrap, versions, repairs::takeOver);
+            versionProposals = new VersionProposals(
+                    loop, stored, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
+            Pacing pacing = new Pacing(loop, loop.log(), loop.router(), members::isRequested);
             tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
-            archiver = Archiver.of(loop, snapshots, digests, clocks.clock(), migrations::inEffect);
+            archiver = Archiver.of(loop, stored, apply, snapshots, digests, clocks.clock(), migrations::inEffect);
             loop.register(Stream.concat(tasks(versions, oldest, pacing).stream(), archiver.stream())
                     .toList());
             check.repeatDisputed();
@@ -140,14 +165,14 @@ final class Features {
     }
 
     private List<LoopTask> tasks(VersionAgreement versions, OldestVersion oldest, Pacing pacing) {
-        var migrationCheck = new MemberCheck(loop, migrations);
-        Convergence convergence = new Convergence(loop, digests, snapshots, repairs, transfer);
+        var migrationCheck = new MemberCheck(loop, apply, migrations);
+        Convergence convergence = new Convergence(loop, stored, digests, snapshots, repairs, transfer);
         versions.prepareWith(convergence::prepare);
         return List.of(
                 restoredLog,
                 bootstrap,
-                new RemovalNotices(loop),
-                new CongestionWatch(loop),
+                new RemovalNotices(loop, current),
+                new CongestionWatch(loop, current),
                 clientNotices,
                 snapshots.demand(),
                 snapshots.exchange(),
@@ -161,22 +186,23 @@ final class Features {
                 new ConsumerProposals(loop, effects.consumers(), space),
                 repairs,
                 convergence,
-                new MigrationTurn(loop, migrations, migrationCheck),
+                new MigrationTurn(loop, apply, migrations, migrationCheck),
                 migrationCheck,
-                new IdleSeal(loop, digests.outcomes().seals()),
+                new IdleSeal(loop, loop.batcher().fields(), digests.outcomes().seals()),
                 // After these, the engine may refuse proposals.
                 members,
                 space,
                 new HangingLeader(loop, ability, transfer),
-                new SlowLeader(loop, transfer),
+                new SlowLeader(loop, loop.requests(), transfer),
                 transfer,
-                new CommitWatch(loop, space, transfer, snapshots.transfer()::isRestoring),
+                new CommitWatch(
+                        loop, loop.log(), current, loop.router(), space, transfer, snapshots.transfer()::isRestoring),
                 // These judge the result of the others.
                 catchUp,
                 pacing,
                 ability,
                 tolerance,
-                OutcomeConfirmations.install(loop, digests),
+                OutcomeConfirmations.install(loop, stored, apply, loop.requests(), digests),
                 digests);
     }
 
@@ -187,9 +213,9 @@ final class Features {
 
     /** Ends the apply lane, and closes what belongs to the state. */
     void closeState() {
-        loop.apply().beginClose();
+        apply.beginClose();
         check.close();
-        loop.apply().close(() -> store.live().ifPresent(LiveDirectory::close));
+        apply.close(() -> store.live().ifPresent(LiveDirectory::close));
         effects.feed().ifPresent(Feed::close);
         archiver.ifPresent(Archiver::close);
     }

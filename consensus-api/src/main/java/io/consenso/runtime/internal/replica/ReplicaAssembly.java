@@ -128,11 +128,12 @@ final class ReplicaAssembly {
     }
 
     private void connect(ServedReplica served) {
-        MemberCalls members = new MemberCalls(served, loop);
+        MemberCalls members = new MemberCalls(served, loop, loop.router());
         members.start();
         calls = Optional.of(members);
         clients = context.options().servesClients()
-                ? Optional.of(new ClientServer(served, loop, snapshots.server(), members, admission))
+                ? Optional.of(new ClientServer(
+                        served, loop, loop.requests(), loop.router(), snapshots.server(), members, admission))
                 : Optional.empty();
         clients.ifPresent(features.clientNotices::sendThrough);
         clients.ifPresent(server -> context.node().addresses().clients().serve(context.group(), server));

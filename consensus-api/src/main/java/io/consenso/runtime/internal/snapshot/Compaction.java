@@ -5,10 +5,10 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
-import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.apply.AppliedState;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
@@ -24,7 +24,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +37,11 @@ import org.jspecify.annotations.Nullable;
  * stays is longer than the snapshot, so a member that lacks more catches up sooner with the snapshot anyway.
  */
 public final class Compaction {
-    private final Supplier<Engine<?>> engine;
+    private final CurrentEngine<?> engine;
     private final ReplicaContext context;
     private final LogView log;
     private final Snapshots snapshots;
-    private final ApplyLane apply;
+    private final AppliedState apply;
     private final StateTrust trust;
     private final Sender sender;
     private final LongSupplier commitIndex;
@@ -64,15 +63,15 @@ public final class Compaction {
         }
     }
 
-    Compaction(ReplicaLoop<?> loop, Snapshots snapshots, StateTrust trust) {
+    Compaction(TaskContext loop, CurrentEngine<?> current, Snapshots snapshots, StateTrust trust) {
         this.snapshots = snapshots;
         this.trust = trust;
-        engine = loop::engine;
+        engine = current;
         context = loop.context();
-        log = loop.log().tail();
-        apply = loop.apply();
+        log = loop.tail();
+        apply = loop.appliedState();
         sender = loop.frames()::send;
-        commitIndex = loop.current()::handedToApply;
+        commitIndex = current::handedToApply;
     }
 
     /** Works out what stays before the newest snapshot. Snapshot lane, because it may read the free space of the disk. */

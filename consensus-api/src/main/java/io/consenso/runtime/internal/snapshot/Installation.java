@@ -5,8 +5,8 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.ForeignText;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.core.Holds;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.apply.StateRestore;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.node.HealthProblems;
@@ -24,7 +24,7 @@ final class Installation {
     private final ReplicaContext context;
     private final Host.Lane lane;
     private final LocalRequests requests;
-    private final ApplyLane apply;
+    private final StateRestore apply;
     private final IntactSnapshots store;
     private final StateCapture capture;
     private final OtherCapture check;
@@ -32,14 +32,20 @@ final class Installation {
     /** Taken while a snapshot waits until the views are released. No entry and no query may begin meanwhile. */
     private final Holds.Hold waiting;
 
-    Installation(ReplicaLoop<?> loop, IntactSnapshots store, StateCapture capture, OtherCapture check) {
+    Installation(
+            TaskContext loop,
+            StateRestore apply,
+            LocalRequests requests,
+            IntactSnapshots store,
+            StateCapture capture,
+            OtherCapture check) {
         this.store = store;
         this.capture = capture;
         this.check = check;
         context = loop.context();
-        apply = loop.apply();
+        this.apply = apply;
         lane = apply.lane();
-        requests = loop.requests();
+        this.requests = requests;
         waiting = loop.holds().create("the end of the queries before a fetched snapshot", Holds.Scope.APPLYING);
     }
 

@@ -3,9 +3,9 @@
 package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.SnapshotMeta;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.time.Duration;
@@ -22,7 +22,7 @@ public final class SnapshotDemand extends LoopTask {
     private static final long FAILURE_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Host host;
-    private final ApplyLane apply;
+    private final AppliedState apply;
     private final SnapshotStore store;
     private final Compaction compaction;
     private final Consumer<CompletableFuture<SnapshotMeta>> checkpoint;
@@ -38,7 +38,7 @@ public final class SnapshotDemand extends LoopTask {
     private volatile long pausedUntilNanos = Long.MIN_VALUE;
 
     SnapshotDemand(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
             SnapshotStore store,
             Compaction compaction,
             Consumer<CompletableFuture<SnapshotMeta>> checkpoint) {
@@ -47,7 +47,7 @@ public final class SnapshotDemand extends LoopTask {
         this.compaction = compaction;
         this.checkpoint = checkpoint;
         host = loop.context().host();
-        apply = loop.apply();
+        apply = loop.appliedState();
         loop.frames().compactWith(() -> replaceLog(CompactionReason.FRAME_TOO_LONG));
     }
 

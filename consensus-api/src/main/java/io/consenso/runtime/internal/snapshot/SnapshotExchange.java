@@ -6,9 +6,11 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
 import io.consenso.runtime.internal.core.loop.Inbox;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogNeed;
@@ -21,6 +23,8 @@ import java.util.function.Consumer;
 
 /** Fetches the snapshot that the engine needs, and passes on the frames about snapshots, within the memory of the inbox. */
 final class SnapshotExchange extends LoopTask {
+    private final FrameRouter<?> router;
+    private final CurrentEngine<?> current;
     private final Snapshots snapshots;
     private final Compaction compaction;
     private final StateTrust trust;
@@ -30,8 +34,16 @@ final class SnapshotExchange extends LoopTask {
     private Optional<Progress.Fetch> requested = Optional.empty();
     private Consumer<Progress.Fetch> requestFailed = fetch -> {};
 
-    SnapshotExchange(ReplicaLoop<?> loop, Snapshots snapshots, Compaction compaction, StateTrust trust) {
+    SnapshotExchange(
+            TaskContext loop,
+            CurrentEngine<?> current,
+            FrameRouter<?> router,
+            Snapshots snapshots,
+            Compaction compaction,
+            StateTrust trust) {
         super(loop);
+        this.router = router;
+        this.current = current;
         this.snapshots = snapshots;
         this.compaction = compaction;
         this.trust = trust;
@@ -52,7 +64,7 @@ final class SnapshotExchange extends LoopTask {
 
     void fetchFailed(Progress.Fetch fetch) {
         requestFailed.accept(fetch);
-        loop.engine().fetchFailed(fetch);
+        current.get().fetchFailed(fetch);
     }
 
     @Override
@@ -103,8 +115,7 @@ final class SnapshotExchange extends LoopTask {
         } else {
             inbox.tryHoldChunk(Math.min(
                             request.getBytesMax(), loop.context().options().snapshotChunkBytes()))
-                    .ifPresentOrElse(
-                            release -> snapshots.server().onRequest(from, request, release), loop.router()::dropped);
+                    .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), router::dropped);
         }
     }
 

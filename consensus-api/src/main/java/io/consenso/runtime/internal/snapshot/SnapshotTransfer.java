@@ -10,7 +10,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Progress.Fetch;
 import io.consenso.runtime.internal.core.log.MemberKind;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.files.DirectoryFetch;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.HealthProblems;
@@ -83,7 +83,7 @@ public final class SnapshotTransfer {
      * @param holdLane runs short tasks, which a slow disk must not delay
      */
     SnapshotTransfer(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
             IntactSnapshots store,
             Host.Lane lane,
             Host.Lane holdLane,
@@ -100,7 +100,7 @@ public final class SnapshotTransfer {
         long budgetBytes = FetchWindow.chunkBytesMax(context.node().budget());
         chunkBytesMax = (int) Math.min(context.options().snapshotChunkBytes(), budgetBytes);
         sender = loop.frames()::sendToAnyStorage;
-        progress = loop.end()::progress;
+        progress = loop::reportedProgress;
         this.onFetched = onFetched;
         this.onFailed = onFailed;
     }

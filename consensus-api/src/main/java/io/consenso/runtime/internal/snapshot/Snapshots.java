@@ -6,12 +6,14 @@ import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.StatePart;
-import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.apply.StateRestore;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
+import io.consenso.runtime.internal.core.loop.FrameRouter;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.files.FileCheck;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -19,6 +21,7 @@ import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotNeed;
 import io.consenso.spi.Host;
+import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
@@ -36,9 +39,11 @@ import java.util.function.Consumer;
 public final class Snapshots {
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
 
-    private final ReplicaLoop<?> loop;
+    private final CurrentEngine<?> current;
+    private final StoredState stored;
+    private final TaskContext loop;
     private final ReplicaContext context;
-    private final ApplyLane apply;
+    private final StateRestore apply;
     private final IntactSnapshots store;
     private final SnapshotWriter writer;
     private final SnapshotServer server;
@@ -59,30 +64,37 @@ public final class Snapshots {
     }
 
     public Snapshots(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            StoredState stored,
+            CurrentEngine<?> current,
+            StateRestore apply,
+            LocalRequests requests,
+            FrameRouter<?> router,
             IntactSnapshots store,
             StateTrust trust,
             OtherCapture check,
             Optional<HeaderReader.Events> events) {
         this.loop = loop;
+        this.current = current;
+        this.stored = stored;
         this.store = store;
         context = loop.context();
-        apply = loop.apply();
+        this.apply = apply;
         Host host = context.host();
         Host.Lane writing = host.lane(context.name() + "-snapshot");
         Host.Lane transferring = host.lane(context.name() + "-transfer");
         Sender sender = loop.frames()::sendToAnyStorage;
         writer = new SnapshotWriter(context, store, writing, trust::mayTakeSnapshot);
-        server = new SnapshotServer(context, store, transferring, sender, loop.end()::progress, this::checkpoint);
+        server = new SnapshotServer(context, store, transferring, sender, loop::reportedProgress, this::checkpoint);
         transfer = new SnapshotTransfer(loop, store, writing, transferring, this::onFetched, this::onFetchFailed);
         fileCheck = store.directories()
                 .map(directories -> new FileCheck(
                         directories, host, transferring, this::checkpoint, cause -> stateDamaged.accept(cause)));
-        capture = new StateCapture(loop, this, trust, check, events);
-        installation = new Installation(loop, store, capture, check);
-        compaction = new Compaction(loop, this, trust);
+        capture = new StateCapture(loop, current, apply, this, trust, check, events);
+        installation = new Installation(loop, apply, requests, store, capture, check);
+        compaction = new Compaction(loop, current, this, trust);
         demand = new SnapshotDemand(loop, store, compaction, this::request);
-        exchange = new SnapshotExchange(loop, this, compaction, trust);
+        exchange = new SnapshotExchange(loop, current, router, this, compaction, trust);
     }
 
     public IntactSnapshots store() {
@@ -134,18 +146,18 @@ public final class Snapshots {
             store.live().get().ensureOpen();
         }
         if (restored.isPresent()) {
-            StoredState state = loop.log().stored();
+            StoredState state = stored;
             long index = restored.get().index();
             state.beginHistoryIfRestored(context, index);
-            if (state.isMember() && isMissingFromLog(index, loop.log().tail())) {
+            if (state.isMember() && isMissingFromLog(index, loop.tail())) {
                 state.setCopiedAt(index);
             }
         }
-        loop.current().setRestored(restored);
+        current.setRestored(restored);
     }
 
     /** Returns whether the log lacks the last entry of a snapshot, as it does if a crash has ended its installation. */
-    private static boolean isMissingFromLog(long snapshotIndex, LogTail tail) {
+    private static boolean isMissingFromLog(long snapshotIndex, LogView tail) {
         try {
             return tail.epochAt(snapshotIndex).isEmpty();
         } catch (UncheckedIOException damaged) {
@@ -247,9 +259,9 @@ public final class Snapshots {
 
     private void onInstalled(SnapshotMeta meta) {
         exchange.submit(() -> {
-            loop.current().setHandedToApply(Math.max(loop.current().handedToApply(), meta.index()));
+            current.setHandedToApply(Math.max(loop.handedToApply(), meta.index()));
             transfer.restored();
-            loop.engine().snapshotInstalled(meta);
+            current.get().snapshotInstalled(meta);
         });
         context.callbacks().tell(listener -> listener.onSnapshot(meta, true));
     }

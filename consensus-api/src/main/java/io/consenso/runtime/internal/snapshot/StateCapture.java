@@ -9,10 +9,11 @@ import io.consenso.Membership;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.MembershipCodec;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.apply.StatePart;
+import io.consenso.runtime.internal.core.apply.StateRestore;
 import io.consenso.runtime.internal.core.loop.CurrentEngine;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.files.CapturedDirectory.HeaderWriter;
 import io.consenso.runtime.internal.files.DirectoryHeader;
 import io.consenso.runtime.internal.files.LiveDirectory;
@@ -64,8 +65,8 @@ final class StateCapture implements StatePart {
     private final ReplicatedState machine;
     private final IntactSnapshots store;
     private final Optional<LiveDirectory> live;
-    private final ApplyLane apply;
-    private final ApplyLane.Watch watch;
+    private final StateRestore apply;
+    private final AppliedState.Watch watch;
     private final CurrentEngine<?> current;
     private final StateTrust trust;
     private final OtherCapture check;
@@ -95,7 +96,9 @@ final class StateCapture implements StatePart {
     private record Unwritten(long index, ReplicatedState.Snapshot state, HeaderWriter header, Runnable write) {}
 
     StateCapture(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            CurrentEngine<?> current,
+            StateRestore apply,
             Snapshots snapshots,
             StateTrust trust,
             OtherCapture check,
@@ -107,8 +110,8 @@ final class StateCapture implements StatePart {
         context = loop.context();
         host = context.node().host();
         callbacks = context.callbacks();
-        apply = loop.apply();
-        current = loop.current();
+        this.apply = apply;
+        this.current = current;
         lane = apply.lane();
         machine = apply.replication().state();
         store = snapshots.store();

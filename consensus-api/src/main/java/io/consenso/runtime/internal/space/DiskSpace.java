@@ -10,7 +10,8 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.wire.PeerFlag;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     /** Followers do not hear each other, so a new leader waits this long for the flags of the other voters. */
     private static final long ANSWER_NANOS = Duration.ofMillis(250).toNanos();
 
+    private final LocalRequests requests;
     private final PeerId self;
     private final GroupSpace disk;
     private final EngineFactory<?> protocol;
@@ -39,8 +41,9 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
     private long epochAtNanos;
     private volatile Optional<String> refusal = Optional.empty();
 
-    public DiskSpace(ReplicaLoop<?> loop) {
+    public DiskSpace(TaskContext loop, LocalRequests requests) {
         super(loop);
+        this.requests = requests;
         self = loop.context().self();
         disk = loop.context().space();
         protocol = loop.setup().engine();
@@ -98,7 +101,7 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         if (refusal.isPresent() && !admission.isTaken()) {
             // First, because the clients ask again at once.
             admission.set(true);
-            loop.requests().remote().askAllToReopen();
+            requests.remote().askAllToReopen();
         }
         admission.set(refusal.isPresent());
         proposals.set(isRefusing);

@@ -8,10 +8,11 @@ import io.consenso.EffectSource;
 import io.consenso.engine.Progress;
 import io.consenso.internal.codec.DecodingFailures;
 import io.consenso.runtime.internal.clock.ClockRounds;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StateAccess;
+import io.consenso.runtime.internal.core.loop.EntryFields;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.EntryHeader;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * an empty entry when a timer is due. Only the apply lane calls {@link #fire}, {@link #publish} and {@link #stop}.
  */
 public final class GroupTimers extends LoopTask {
-    private final ApplyLane apply;
+    private final StateAccess apply;
     private final Timers timers;
     private final TimerAlarm alarm;
     private final TimerFailures failures;
@@ -36,9 +37,9 @@ public final class GroupTimers extends LoopTask {
 
     private String lastFired = "";
 
-    public GroupTimers(ReplicaLoop<?> loop, ClockRounds clocks) {
+    public GroupTimers(TaskContext loop, StateAccess apply, EntryFields fields, ClockRounds clocks) {
         super(loop);
-        apply = loop.apply();
+        this.apply = apply;
         Host host = loop.context().node().host();
         LeaseTime leaseTime = host instanceof LeaseTime own ? own : host::nanoTime;
         LeaseClock leases = new LeaseClock(leaseTime);
@@ -46,10 +47,10 @@ public final class GroupTimers extends LoopTask {
         alarm = new TimerAlarm(host, clocks.clock(), leaseTime, apply.lane(), () -> announceWith(clocks));
         failures = new TimerFailures(loop.context().name(), apply.lane());
         manifest = TimerManifest.of(loop.context(), apply.replication().state(), timers);
-        stamps = new LeaseStamps(timers, leases, loop.batcher().fields()::nextSeed);
+        stamps = new LeaseStamps(timers, leases, fields::nextSeed);
         if (apply.replication().state().feature(EffectSource.class).isPresent()) {
             clocks.setAlarm(alarm);
-            loop.batcher().fields().takeLeaseStampsFrom(stamps::next);
+            fields.takeLeaseStampsFrom(stamps::next);
         }
     }
 
@@ -130,7 +131,7 @@ public final class GroupTimers extends LoopTask {
     protected void afterProposals(long nowNanos) {
         // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.
         if (loop.entries().mayAppend(EntryKind.TICK)
-                && apply.appliedIndex() >= loop.log().tail().lastIndex()
+                && apply.appliedIndex() >= loop.tail().lastIndex()
                 && (alarm.isDue() || stamps.isAwaited())) {
             loop.entries().append(EntryKind.TICK, EntryHeader.newBuilder());
         }

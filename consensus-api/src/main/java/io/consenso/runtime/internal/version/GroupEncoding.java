@@ -5,8 +5,10 @@ package io.consenso.runtime.internal.version;
 import io.consenso.Version;
 import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.codec.LegacyEncoding;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.apply.StatePart;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
@@ -17,10 +19,14 @@ import io.consenso.spi.Entry;
  * converts none.
  */
 public final class GroupEncoding implements StatePart {
-    private final ReplicaLoop<?> loop;
+    private final LocalRequests requests;
+    private final StateAccess apply;
+    private final TaskContext loop;
 
-    public GroupEncoding(ReplicaLoop<?> loop) {
+    public GroupEncoding(TaskContext loop, StateAccess apply, LocalRequests requests) {
         this.loop = loop;
+        this.requests = requests;
+        this.apply = apply;
         select(Version.FIRST);
     }
 
@@ -36,7 +42,7 @@ public final class GroupEncoding implements StatePart {
 
     private void select(Version group) {
         boolean isLegacy = !Format.LOSSLESS_JSON.isPartOf(group);
-        loop.apply().intercept(isLegacy ? LegacyEncoding::call : null);
-        loop.requests().proposals().convertWith(isLegacy ? DownConversion::convert : null);
+        apply.intercept(isLegacy ? LegacyEncoding::call : null);
+        requests.proposals().convertWith(isLegacy ? DownConversion::convert : null);
     }
 }

@@ -8,11 +8,12 @@ import io.consenso.Version;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.core.Holds;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.log.FoundingRecord;
 import io.consenso.runtime.internal.core.log.PeerStorages;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -30,7 +31,8 @@ public final class InitialVersion extends LoopTask {
     private static final Logger LOG = ForeignText.logger(InitialVersion.class);
     private static final String AWAITED = "the version of a new group";
 
-    private final ApplyLane apply;
+    private final StoredState stored;
+    private final AppliedState apply;
     private final ReplicaOptions options;
     private final Supplier<Version> inEffect;
     private final UnaryOperator<Version> loggable;
@@ -50,17 +52,19 @@ public final class InitialVersion extends LoopTask {
      * @param loggable lowers a version that all members support to one that may be logged
      */
     public InitialVersion(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            StoredState stored,
             Supplier<Version> inEffect,
             UnaryOperator<Version> loggable,
             BooleanSupplier isRestored,
             BooleanSupplier isMigrationStopped) {
         super(loop);
+        this.stored = stored;
         this.isRestored = isRestored;
         this.isMigrationStopped = isMigrationStopped;
         this.inEffect = inEffect;
         this.loggable = loggable;
-        apply = loop.apply();
+        apply = loop.appliedState();
         options = loop.context().options();
         common = loop.context().version();
         hold = loop.holds().create(AWAITED, Holds.Scope.COMMANDS);
@@ -93,7 +97,7 @@ public final class InitialVersion extends LoopTask {
 
     /** Returns whether the log has no version, and gets none until a founder is upgraded or started. */
     private boolean staysAtFirstVersion() {
-        PeerStorages storages = loop.log().stored().peers();
+        PeerStorages storages = stored.peers();
         boolean lacksFounder = loop.progress().leader().isPresent()
                 && storages.voters().stream().anyMatch(voter -> storages.counted(voter) == FoundingRecord.NONE);
         return apply.version().equals(Version.FIRST)

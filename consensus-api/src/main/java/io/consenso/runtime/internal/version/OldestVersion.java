@@ -5,8 +5,9 @@ package io.consenso.runtime.internal.version;
 import io.consenso.ConsensusException;
 import io.consenso.Version;
 import io.consenso.runtime.internal.core.apply.StatePart;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.snapshot.Compaction;
 import io.consenso.runtime.internal.snapshot.CompactionReason;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -22,13 +23,15 @@ import java.util.function.Supplier;
  * other builds may have written. So it drops the first entry, and a member with an empty disk then gets a snapshot.
  */
 public final class OldestVersion extends LoopTask implements StatePart {
+    private final StoredState stored;
     private final int oldest;
     private final Supplier<Version> inEffect;
     private final Compaction compaction;
     private volatile boolean isRestored;
 
-    public OldestVersion(ReplicaLoop<?> loop, Supplier<Version> inEffect, Compaction compaction) {
+    public OldestVersion(TaskContext loop, StoredState stored, Supplier<Version> inEffect, Compaction compaction) {
         super(loop);
+        this.stored = stored;
         this.inEffect = inEffect;
         this.compaction = compaction;
         oldest = loop.setup().kind().hasState() ? loop.context().options().oldestVersion() : 1;
@@ -48,7 +51,7 @@ public final class OldestVersion extends LoopTask implements StatePart {
 
     @Override
     protected void onStart() {
-        requireLogged(loop.log().stored().version().union(loop.apply().version()), "the stored data");
+        requireLogged(stored.version().union(loop.appliedState().version()), "the stored data");
     }
 
     @Override
@@ -97,7 +100,7 @@ public final class OldestVersion extends LoopTask implements StatePart {
         return isRestored
                 && loop.setup().kind().hasState()
                 && loop.context().options().version() > 1
-                && loop.log().tail().floor().index() == 0;
+                && loop.tail().floor().index() == 0;
     }
 
     @Override

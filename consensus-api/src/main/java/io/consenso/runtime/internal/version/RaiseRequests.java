@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.version;
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.Version;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ final class RaiseRequests {
     /** A member has this many election timeouts to report that it is ready. */
     private static final int REPORT_TIMEOUTS = 2;
 
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final ReplicaContext context;
     private final VersionAgreement versions;
     private final List<CompletableFuture<Version>> waiting = new ArrayList<>();
@@ -28,7 +28,7 @@ final class RaiseRequests {
 
     private long untilNanos;
 
-    RaiseRequests(ReplicaLoop<?> loop, VersionAgreement versions) {
+    RaiseRequests(TaskContext loop, VersionAgreement versions) {
         this.loop = loop;
         this.versions = versions;
         context = loop.context();
@@ -60,7 +60,7 @@ final class RaiseRequests {
      * @param ownObstacle why this leader cannot raise the version now
      */
     void advance(Optional<String> ownObstacle, long nowNanos) {
-        Version group = loop.apply().version();
+        Version group = loop.appliedState().version();
         if (versions.takePreparing() && approved != null) {
             // Copying a state can take much longer than a request.
             untilNanos = context.deadline(nowNanos);

@@ -10,12 +10,12 @@ import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.internal.version.VersionCeiling;
 import io.consenso.runtime.internal.core.Holds;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -39,7 +39,7 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
 
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
 
-    private final ApplyLane apply;
+    private final AppliedState apply;
     private final StoredState stored;
     private final VersionAgreement versions;
     private final IdentityProposal identity;
@@ -63,7 +63,8 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
      * @param mayRaise false while a new version would hide a divergence, and prevent a downgrade to the former build
      */
     public VersionProposals(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            StoredState stored,
             VersionAgreement versions,
             InitialVersion initial,
             BooleanSupplier isChangingMembers,
@@ -74,8 +75,8 @@ public final class VersionProposals extends LoopTask implements EnvelopeFields {
         requests = new RaiseRequests(loop, versions);
         this.isChangingMembers = isChangingMembers;
         this.mayRaise = mayRaise;
-        apply = loop.apply();
-        stored = loop.log().stored();
+        apply = loop.appliedState();
+        this.stored = stored;
         identity = new IdentityProposal(loop.context());
         ceiling = loop.context().node().versionCeilings().stream()
                 .filter(each -> each.covers(loop.context().group()))

@@ -4,7 +4,7 @@ package io.consenso.tests.manual;
 
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,7 +16,7 @@ final class CommandPause extends LoopTask {
     private final Holds.Hold hold;
     private long untilNanos = Long.MIN_VALUE;
 
-    CommandPause(ReplicaLoop<?> loop) {
+    CommandPause(TaskContext loop) {
         super(loop);
         hold = loop.holds().create("the end of a pause", Holds.Scope.COMMANDS);
     }

@@ -45,7 +45,7 @@ import org.slf4j.Logger;
  * Runs the state machine on the apply lane. Applies committed entries in order, and runs queries and the work of a leader
  * between them. Features take part as {@link StatePart}s. Apply lane only, unless a method says otherwise.
  */
-public final class ApplyLane {
+public final class ApplyLane implements StateRestore {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.apply.ApplyLane");
     private static final long SLICE_BYTES = 1 << 20;
 
@@ -83,23 +83,6 @@ public final class ApplyLane {
     private volatile long inheritedTo;
     private volatile boolean closing;
     private volatile boolean stopped;
-
-    /** Lets a feature wait for a length of the applied log, without being called for each entry. */
-    public static final class Watch {
-        private final Runnable task;
-        private volatile long index = Long.MAX_VALUE;
-        private volatile long bytes = Long.MAX_VALUE;
-
-        private Watch(Runnable task) {
-            this.task = task;
-        }
-
-        /** Runs the task after each series of entries, once the applied log has reached either length. Any thread. */
-        public void from(long appliedIndex, long appliedBytes) {
-            index = appliedIndex;
-            bytes = appliedBytes;
-        }
-    }
 
     /**
      * Creates the lane.
@@ -260,7 +243,7 @@ public final class ApplyLane {
         }
     }
 
-    /** Runs the queries and the work of a leader that have waited for the applied position. */
+    @Override
     public void runWaitingWork() {
         answerGranted();
         queries.deliver();
@@ -288,7 +271,7 @@ public final class ApplyLane {
         }
     }
 
-    /** Returns whether the state may be read now. */
+    @Override
     public boolean mayRead() {
         for (StatePart part : parts.ofCommands) {
             if (!part.mayShow(position.index())) {
@@ -334,29 +317,29 @@ public final class ApplyLane {
         requests.proposals().completeIn(new CallbackTurns(context, requests, lane, position::index, () -> committed));
     }
 
-    /** Sets the parts, in the order in which they are called. Starting thread, like the next three methods. */
+    /** Sets the parts, in the order in which they are called. Starting thread. */
     public void register(List<StatePart> all) {
         parts.register(all);
     }
 
-    /** Returns a watch that waits for nothing yet. */
+    @Override
     public Watch newWatch(Runnable task) {
         watches = Arrays.copyOf(watches, watches.length + 1);
         watches[watches.length - 1] = new Watch(task);
         return watches[watches.length - 1];
     }
 
-    /** Lets all replies pass this gate, instead of leaving at once. */
+    @Override
     public void replyThrough(ReplyGate gate) {
         answers.replyThrough(gate);
     }
 
-    /** Sets what happens if a committed entry cannot be read. The state is intact then. By default, the replica halts. */
+    @Override
     public void onUnreadableEntry(Consumer<UncheckedIOException> handler) {
         onUnreadable = handler;
     }
 
-    /** Goes on with the work that a hold or a part has stopped. Any thread. */
+    @Override
     public void proceed() {
         if (committed > 0) {
             schedule();
@@ -365,40 +348,40 @@ public final class ApplyLane {
         }
     }
 
-    /** Forgets which entries after the applied ones are committed, until a new engine reports that. Loop lane. */
+    @Override
     public void forgetCommitIndex() {
         committed = position.index();
     }
 
-    /** Runs the task when the work in progress has ended, even if the lane closes meanwhile. Any thread. */
+    @Override
     public void afterCurrentWork(Runnable task) {
         tasks.handOver(task);
     }
 
-    /** Runs a task that calls the state machine and may take long, never on the calling thread. Any thread. */
+    @Override
     public void submitSlow(Runnable task) {
         tasks.submit(tasks.timed(task), true);
     }
 
-    /** Returns what a snapshot contains besides the state machine. */
+    @Override
     public SnapshotHeader captureHeader() {
         return applier.capture().setLogBytes(appliedBytes).build();
     }
 
-    /** Begins to restore a snapshot. Throws {@link IllegalArgumentException} if this replica cannot use it. */
+    @Override
     public void restoreHeader(SnapshotHeader header, long index) {
         applier.restore(header, index);
         appliedBytes = header.getLogBytes();
     }
 
-    /** Continues to restore a snapshot, when the files of the state are open. */
+    @Override
     public void restoreFromFiles(SnapshotHeader header, long index) {
         for (StatePart part : parts.all) {
             part.restoreFromFiles(header, index);
         }
     }
 
-    /** Moves the applied position to a snapshot that the state machine has restored. */
+    @Override
     public void finishRestore(SnapshotMeta snapshot, boolean isFetched) {
         position.reach(snapshot.index(), snapshot.epoch());
         position.complete(sessions.timeMillis(), host.nanoTime());
@@ -412,12 +395,12 @@ public final class ApplyLane {
         }
     }
 
-    /** Returns whether a caller waits on this replica for a reply to a command of the entry. */
+    @Override
     public boolean isAwaited(EntryCodec.Batch batch) {
         return batch.blocks().stream().anyMatch(answers::isAwaited);
     }
 
-    /** Runs the task when no view is open: now, or on the thread that releases the last one. */
+    @Override
     public void afterLastView(Runnable task) {
         views().ifPresentOrElse(open -> open.afterLast(task), task);
     }
@@ -433,47 +416,49 @@ public final class ApplyLane {
         return answers.gate();
     }
 
-    /** Returns the views, if the state machine has any. Any thread. */
+    @Override
     public Optional<Views> views() {
         return Optional.ofNullable(views);
     }
 
-    /** Returns the lane, for the tasks and timers of features. Any thread. */
+    @Override
     public Host.Lane lane() {
         return tasks.new FeatureLane();
     }
 
-    /** Sets or removes the only interceptor. Call it on this lane, or before the start. */
+    @Override
     public void intercept(@Nullable CallInterceptor interceptor) {
         if (replication.state() instanceof SurroundedState<?> state) {
             state.intercept(interceptor);
         }
     }
 
+    @Override
     public MachineCalls calls() {
         return applier.calls();
     }
 
-    /** Returns how many calls may have changed the state machine. The state of a witness never changes. */
+    @Override
     public long changes() {
         return replication.state() instanceof SurroundedState<?> state ? state.changes() : 0;
     }
 
-    /** Returns the size of all applied entries since the beginning of the log. */
+    @Override
     public long appliedBytes() {
         return appliedBytes;
     }
 
-    /** Returns the log time, which includes the entry in progress. */
+    @Override
     public long logMillis() {
         return sessions.timeMillis();
     }
 
-    /** Returns how far the lane has come. Any thread. */
+    @Override
     public AppliedPosition position() {
         return position;
     }
 
+    @Override
     public long commitIndex() {
         return committed;
     }
@@ -483,49 +468,47 @@ public final class ApplyLane {
         inheritedTo = lastIndex;
     }
 
-    /** Returns the end of the log when the leader changed. Any thread. */
+    @Override
     public long inheritedTo() {
         return inheritedTo;
     }
 
-    /** Returns whether the entries of earlier leaders are applied. A leader knows the version and the time only then. */
+    @Override
     public boolean hasAppliedInheritedLog() {
         return position.index() >= inheritedTo;
     }
 
-    /**
-     * Returns the position of the last applied entry. While large replies are delivered, the rest of that entry may be
-     * in progress; no query or snapshot runs before its end. Any thread.
-     */
+    @Override
     public LogPosition applied() {
         return position.get();
     }
 
-    /** Returns the index of {@link #applied}. Any thread. */
+    @Override
     public long appliedIndex() {
         return position.index();
     }
 
-    /** Returns whether this entry is applied to its end, so that its outcome is known. Any thread. */
+    @Override
     public boolean hasFinished(long lastIndex) {
         return position.index() >= lastIndex && !answers.isAhead();
     }
 
+    @Override
     public ReplicationStyle replication() {
         return replication;
     }
 
-    /** Returns the logged version of the group at the applied position. Any thread. */
+    @Override
     public Version version() {
         return applier.version();
     }
 
-    /** Returns the last identity in the log up to the applied position. Any thread. */
+    @Override
     public GroupIdentity identity() {
         return applier.identity();
     }
 
-    /** Returns the number of sessions at the applied position. Any thread. */
+    @Override
     public int sessionCount() {
         return sessions.count();
     }
@@ -535,21 +518,17 @@ public final class ApplyLane {
         return latency.latency();
     }
 
-    /** Returns whether the entry or task in progress began before this time. Any thread. */
+    @Override
     public boolean isBusySince(long nanos) {
         return tasks.isBusySince(nanos);
     }
 
-    /**
-     * Returns when the entry or task in progress began, or {@link Long#MAX_VALUE}. Any thread.
-     *
-     * @param withFeatures whether the tasks of {@link #lane} count
-     */
+    @Override
     public long busySince(boolean withFeatures) {
         return Math.min(tasks.stepBeganAt(), withFeatures ? tasks.featureBeganAt() : Long.MAX_VALUE);
     }
 
-    /** Sets what runs at the beginning of each task, when {@link #busySince} already shows it. Any thread. */
+    @Override
     public void setBeforeTask(@Nullable Runnable listener) {
         tasks.setBeforeTask(listener);
     }
@@ -583,16 +562,17 @@ public final class ApplyLane {
         tasks.scheduleAgain();
     }
 
-    /** Returns whether the lane is stopped or closing, so that no new work may begin. Any thread. */
+    @Override
     public boolean isEnding() {
         return stopped || closing;
     }
 
+    @Override
     public boolean isStopped() {
         return stopped;
     }
 
-    /** Stops this lane at once, and halts the replica. */
+    @Override
     public void fail(Throwable cause) {
         // First, because the rest needs memory.
         stopped = true;
@@ -600,7 +580,7 @@ public final class ApplyLane {
         reportFault(cause);
     }
 
-    /** Halts the replica for a fault of the state. Any thread. */
+    @Override
     public void reportFault(Throwable cause) {
         onFault.accept(cause);
         for (StatePart part : parts.all) {

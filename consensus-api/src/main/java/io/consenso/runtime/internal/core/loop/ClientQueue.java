@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.core.loop;
 import io.consenso.ConsensusException;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.flow.SendQueue;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.core.request.LocalRequests;
@@ -29,7 +30,7 @@ final class ClientQueue {
     private final LocalRequests requests;
     private final ReceivedBlocks received;
     private final ApplyLane apply;
-    private final ApplyLane.Watch watch;
+    private final AppliedState.Watch watch;
     private final SendQueue<Waiting> queue;
 
     /** Pairs of a log index and the number of the batches that are in the log up to it. */

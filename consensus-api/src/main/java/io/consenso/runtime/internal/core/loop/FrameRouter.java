@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.core.log.PeerStorages;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.WriteCounts;
 import io.consenso.runtime.internal.core.loop.LoopLane.Place;
+import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.node.HealthProblems;
@@ -269,5 +270,26 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         } else {
             current.get().receive(from, message);
         }
+    }
+
+    /** Queues commands of a remote client for the log, if this replica leads. Any thread. */
+    public void order(ClientBlock block) {
+        loop.lane().inbox().add(new Inbox.Input() {
+            @Override
+            public void run() throws MalformedFrameException {
+                if (loop.isLeader()) {
+                    loop.batcher().addRemote(block);
+                } else {
+                    loop.requests().remote().endAll();
+                    discard();
+                }
+            }
+
+            @Override
+            public void discard() {
+                block.release().run();
+            }
+        });
+        loop.lane().wake(LoopLane.Place.AFTER_PASS);
     }
 }

@@ -31,7 +31,8 @@ public abstract class LoopTask {
     /** How often the loop runs for a task that cannot tell when its wait ends. */
     public static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
-    protected final ReplicaLoop<?> loop;
+    protected final TaskContext loop;
+    private final LoopTasks tasks;
 
     /** The place of this task in the sets of {@link LoopTasks}; 0 before the start. */
     long bit;
@@ -46,25 +47,26 @@ public abstract class LoopTask {
         BUSY
     }
 
-    protected LoopTask(ReplicaLoop<?> loop) {
+    protected LoopTask(TaskContext loop) {
         this.loop = loop;
+        tasks = ((ReplicaLoop<?>) loop).tasks();
     }
 
     /** Makes this task active, and runs the loop, perhaps on the calling thread. Any thread that holds no lock. */
     public final void announce() {
-        loop.tasks().announce(bit);
+        tasks.announce(bit);
         loop.lane().wake(Place.HERE);
     }
 
     /** Announces this task and another one for the same run. Any thread that holds no lock. */
     public final void announceWith(LoopTask other) {
-        loop.tasks().announce(bit | other.bit);
+        tasks.announce(bit | other.bit);
         loop.lane().wake(Place.HERE);
     }
 
     /** Makes this task active, and runs the loop on another thread. Any thread. */
     public final void announceApart() {
-        loop.tasks().announce(bit);
+        tasks.announce(bit);
         loop.lane().wake(Place.APART);
     }
 
@@ -78,7 +80,7 @@ public abstract class LoopTask {
 
     /** Makes this task active for the rest of this run. If it has missed the proposals, that includes the next run. */
     public final void activate() {
-        loop.tasks().activate(bit);
+        tasks.activate(bit);
     }
 
     /**

@@ -4,11 +4,11 @@ package io.consenso.runtime.internal.core.loop;
 
 import io.consenso.PeerId;
 import io.consenso.Role;
-import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.AuditingHost;
 import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.DiskLag;
@@ -19,7 +19,6 @@ import io.consenso.runtime.internal.core.log.LogTail;
 import io.consenso.runtime.internal.core.log.ReadAhead;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.loop.LoopLane.Place;
-import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.core.request.Forwarder;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
@@ -29,6 +28,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Host;
+import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
 import java.io.IOException;
@@ -42,12 +42,12 @@ import java.util.Optional;
  * the engine, polls it once, and processes the result: messages, log writes, committed entries and granted reads.
  * Between these steps, it calls the {@link LoopTask}s that are active.
  *
- * <p>The loop also creates the other parts of the core, and features find them here. Any thread may ask for a part. The
- * other methods are for the loop lane, unless they say otherwise.
+ * <p>The loop also creates the other parts of the core, but features see only its {@link TaskContext}. Any thread may ask
+ * for a part. The other methods are for the loop lane, unless they say otherwise.
  *
  * @param <M> the engine's message type
  */
-public final class ReplicaLoop<M> {
+public final class ReplicaLoop<M> implements TaskContext {
     private final ReplicaContext context;
     private final GroupSetup<M> setup;
     private final Host host;
@@ -315,41 +315,22 @@ public final class ReplicaLoop<M> {
         lane.setTimer(Math.min(wakeAt, clock.hostTime(clock.dueAt())), now);
     }
 
-    /** Queues commands of a remote client for the log, if this replica leads. Any thread. */
-    public void order(ClientBlock block) {
-        inbox.add(new Inbox.Input() {
-            @Override
-            public void run() throws MalformedFrameException {
-                if (isLeader()) {
-                    batcher.addRemote(block);
-                } else {
-                    requests.remote().endAll();
-                    discard();
-                }
-            }
-
-            @Override
-            public void discard() {
-                block.release().run();
-            }
-        });
-        lane.wake(Place.AFTER_PASS);
-    }
-
-    /** Returns the state of the protocol after the last poll. Any thread. */
+    @Override
     public Progress progress() {
         return current.progress();
     }
 
+    @Override
     public boolean isLeader() {
         return current.progress().role() == Role.LEADER;
     }
 
+    @Override
     public EntryAppender entries() {
         return batcher;
     }
 
-    /** Returns whether this replica has no work, and its whole log is committed. */
+    @Override
     public boolean isIdle() {
         Progress progress = current.progress();
         return setup.kind().isSettled(progress.commitIndex(), tail.lastIndex())
@@ -360,12 +341,12 @@ public final class ReplicaLoop<M> {
                 && !tasks.isAnyBusy();
     }
 
-    /** Returns the time of the last run with a commit, an open request or a busy task. */
+    @Override
     public long busyAtNanos() {
         return busyAtNanos;
     }
 
-    /** Makes all tasks active, after a rare event that any of them may depend on. */
+    @Override
     public void activateAll() {
         tasks.activate(LoopTasks.ALL);
     }
@@ -376,22 +357,67 @@ public final class ReplicaLoop<M> {
         lane.wake(Place.HERE);
     }
 
-    public Engine<M> engine() {
-        return current.get();
+    @Override
+    public LogView tail() {
+        return tail;
     }
 
+    @Override
+    public AppliedState appliedState() {
+        return apply;
+    }
+
+    @Override
+    public long handedToApply() {
+        return current.handedToApply();
+    }
+
+    @Override
+    public boolean isMember() {
+        return current.isMember();
+    }
+
+    @Override
+    public void sendCommitNotices() {
+        executor.sendCommitNotices();
+    }
+
+    @Override
+    public Progress reportedProgress() {
+        return end.progress();
+    }
+
+    @Override
+    public boolean isStopping() {
+        return end.isStopping();
+    }
+
+    @Override
+    public void halt(Throwable cause) {
+        end.halt(cause);
+    }
+
+    @Override
+    public Optional<Throwable> fault() {
+        return end.fault();
+    }
+
+    @Override
     public ReplicaContext context() {
         return context;
     }
 
+    @Override
     public GroupSetup<M> setup() {
         return setup;
     }
 
+    @Override
     public Holds holds() {
         return holds;
     }
 
+    @Override
     public LoopLane lane() {
         return lane;
     }
@@ -416,14 +442,17 @@ public final class ReplicaLoop<M> {
         return apply;
     }
 
+    @Override
     public FrameSender frames() {
         return frames;
     }
 
+    @Override
     public Peers peers() {
         return peers;
     }
 
+    @Override
     public EngineClock clock() {
         return clock;
     }

@@ -4,7 +4,8 @@ package io.consenso.runtime.internal.history.archive;
 
 import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.clock.GroupClock;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.ArchiveDamageException;
 import io.consenso.runtime.internal.history.store.HistoryWriter;
@@ -21,17 +22,14 @@ import java.util.Optional;
 /** The history in the archive to which a replica writes. Thread-safe. */
 record ArchiveTarget(ReplicaContext context, Archive archive, GroupIdentity identity, long beganMillis) {
     /** Returns empty until the log has named the group and its present history. Loop lane. */
-    static Optional<ArchiveTarget> of(ReplicaLoop<?> loop, ArchiveStore store, GroupClock clock) {
+    static Optional<ArchiveTarget> of(TaskContext loop, StoredState stored, ArchiveStore store, GroupClock clock) {
         ReplicaContext context = loop.context();
-        GroupIdentity logged = loop.apply().identity();
+        GroupIdentity logged = loop.appliedState().identity();
         if (logged.groupId() == 0 || !context.identity().get().equals(Optional.of(logged))) {
             return Optional.empty();
         }
-        List<Continuation> made = loop.log()
-                .stored()
-                .group()
-                .map(GroupConfig::getContinuationsList)
-                .orElse(List.of());
+        List<Continuation> made =
+                stored.group().map(GroupConfig::getContinuationsList).orElse(List.of());
         long beganMillis = made.isEmpty()
                 ? clock.millisAtMost()
                 : made.get(made.size() - 1).getTimeMillis();

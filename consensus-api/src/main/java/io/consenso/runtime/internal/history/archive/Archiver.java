@@ -11,8 +11,10 @@ import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.clock.GroupClock;
+import io.consenso.runtime.internal.core.apply.StateAccess;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -44,6 +46,8 @@ public final class Archiver extends LoopTask implements MetricSource {
     /** In this time, the members compare their digests several times. */
     private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
+    private final StateAccess apply;
+    private final StoredState stored;
     private final ReplicaContext context;
     private final Host host;
     private final Snapshots snapshots;
@@ -73,12 +77,16 @@ public final class Archiver extends LoopTask implements MetricSource {
     private record Copiers(LogCopier log, SnapshotCopier snapshots) {}
 
     private Archiver(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            StoredState stored,
+            StateAccess apply,
             Snapshots snapshots,
             DigestComparison digests,
             GroupClock clock,
             Supplier<Version> inEffect) {
         super(loop);
+        this.apply = apply;
+        this.stored = stored;
         this.snapshots = snapshots;
         this.digests = digests;
         this.clock = clock;
@@ -87,7 +95,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         context = loop.context();
         host = context.node().host();
         batchBytes = LogCopier.batchBytes(context);
-        floorAtStart = loop.log().tail().floor().index();
+        floorAtStart = loop.tail().floor().index();
         schedule = new LogSchedule(context.options().archiveInterval(), host.nanoTime());
         health = new ArchiveHealth(context);
         snapshots.compaction().archived(0);
@@ -98,7 +106,9 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     /** Returns empty for a witness, and if the options have no archive. The result must be closed. */
     public static Optional<Archiver> of(
-            ReplicaLoop<?> loop,
+            TaskContext loop,
+            StoredState stored,
+            StateAccess apply,
             Snapshots snapshots,
             DigestComparison digests,
             GroupClock clock,
@@ -107,7 +117,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         boolean isWanted =
                 options.archive().isPresent() || options.archiveStore().isPresent();
         return isWanted && loop.setup().kind().hasState()
-                ? Optional.of(new Archiver(loop, snapshots, digests, clock, inEffect))
+                ? Optional.of(new Archiver(loop, stored, apply, snapshots, digests, clock, inEffect))
                 : Optional.empty();
     }
 
@@ -138,14 +148,14 @@ public final class Archiver extends LoopTask implements MetricSource {
         DivergenceGuard guard = digests.outcomes().guard();
         boolean differs = !guard.isUndisputed() || guard.isOverruled();
         // That a fetched state agrees with the peers says nothing about the one that it has replaced.
-        long replacedTo = loop.log().stored().copiedAt() - 1;
+        long replacedTo = stored.copiedAt() - 1;
         trustedAfter = Math.max(trustedAfter, differs ? progress.commitIndex() : replacedTo);
         if (inEffect.get().application() > version) {
             version = inEffect.get().application();
-            raisedAt = loop.apply().appliedIndex();
+            raisedAt = apply.appliedIndex();
         }
         if (copiers == null) {
-            ArchiveTarget.of(loop, shared.store, clock).ifPresent(this::begin);
+            ArchiveTarget.of(loop, stored, shared.store, clock).ifPresent(this::begin);
         }
         Copiers known = copiers;
         if (known == null) {
@@ -153,9 +163,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         }
         if (context.space().isLow()) {
             // Not on a worker of the archive, because all of them may hang.
-            known.snapshots()
-                    .replacedUpload()
-                    .ifPresent(upload -> loop.apply().lane().defer(upload::close));
+            known.snapshots().replacedUpload().ifPresent(upload -> apply.lane().defer(upload::close));
         }
         if (nowNanos >= roundAt()) {
             LogCopier.Round round = schedule.begin(idleAtMillis(), nowNanos);
@@ -171,7 +179,7 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     private void begin(ArchiveTarget target) {
         copiers = new Copiers(
-                new LogCopier(target, loop.log().tail(), snapshots.store()),
+                new LogCopier(target, loop.tail(), snapshots.store()),
                 new SnapshotCopier(target, snapshots.store(), health));
         // A restored snapshot belongs to the previous history.
         long restored = context.identity().backupIndex();
@@ -187,8 +195,8 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     /** Returns a time after which all further entries will be stamped, if this replica knows one. */
     private OptionalLong idleAtMillis() {
-        boolean isSettled = loop.isLeader()
-                && loop.log().tail().lastIndex() == loop.progress().commitIndex();
+        boolean isSettled =
+                loop.isLeader() && loop.tail().lastIndex() == loop.progress().commitIndex();
         OptionalLong now = clock.millisAtLeast();
         return isSettled && now.isPresent() ? OptionalLong.of(now.getAsLong() - 1) : OptionalLong.empty();
     }
@@ -225,7 +233,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         // A state machine that has never taken a snapshot may rely on its log, and have only a stub.
         if (next == SnapshotCopier.Next.AFTER_LOCAL_SNAPSHOT
                 && snapshots.store().latest().isPresent()
-                && loop.apply().appliedIndex() > trustedAfter) {
+                && apply.appliedIndex() > trustedAfter) {
             snapshots.demand().take();
         }
         snapshotAtNanos = switch (next) {
@@ -257,7 +265,7 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     /** Returns whether this replica has dropped entries that it should have copied. */
     private boolean hasDroppedBacklog() {
-        return schedule.owes() && backlogFrom() < loop.log().tail().floor().index();
+        return schedule.owes() && backlogFrom() < loop.tail().floor().index();
     }
 
     private long backlogFrom() {

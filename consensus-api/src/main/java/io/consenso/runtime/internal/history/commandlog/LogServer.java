@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.history.commandlog;
 import com.google.protobuf.MessageLite;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.LogPage;
 import io.consenso.runtime.proto.SessionCheckpoint;
@@ -27,14 +27,14 @@ public final class LogServer {
 
     private static final int PAGE_BYTES = 256 << 10;
 
-    private final ReplicaLoop<?> loop;
+    private final TaskContext loop;
     private final SnapshotStore snapshots;
 
     // Guarded by this. Most replicas are never asked, so the first question creates the lane.
     private Host.@Nullable Lane lane;
     private boolean isClosed;
 
-    public LogServer(ReplicaLoop<?> loop, SnapshotStore snapshots) {
+    public LogServer(TaskContext loop, SnapshotStore snapshots) {
         this.loop = loop;
         this.snapshots = snapshots;
     }
@@ -42,16 +42,17 @@ public final class LogServer {
     /** Returns an encoded {@link LogPage}. */
     public CompletableFuture<Bytes> entriesAfter(long index) {
         return answer(() -> {
-            long committed = Math.max(loop.apply().commitIndex(), loop.apply().appliedIndex());
+            long committed = Math.max(
+                    loop.appliedState().commitIndex(), loop.appliedState().appliedIndex());
             // The other half of a frame is for the headers.
             long bytesMax = Math.min(PAGE_BYTES, loop.context().transport().frameBytesMax() / 2);
             List<Entry> entries =
-                    index < committed ? loop.log().tail().entries(index + 1, committed + 1, bytesMax) : List.of();
+                    index < committed ? loop.tail().entries(index + 1, committed + 1, bytesMax) : List.of();
             LogPage.Builder page = LogPages.of(entries, bytesMax).setCommitIndex(committed);
             if (entries.isEmpty()) {
-                page.setFirstIndex(loop.log().tail().firstIndex());
+                page.setFirstIndex(loop.tail().firstIndex());
             }
-            return page.setKnowsLeader(loop.end().progress().leader().isPresent())
+            return page.setKnowsLeader(loop.reportedProgress().leader().isPresent())
                     .build();
         });
     }

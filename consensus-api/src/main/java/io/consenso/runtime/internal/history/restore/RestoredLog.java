@@ -8,10 +8,12 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.repair.Takeover;
 import io.consenso.runtime.internal.snapshot.SnapshotDemand;
@@ -31,6 +33,8 @@ import org.slf4j.Logger;
 public final class RestoredLog extends LoopTask {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.restore.RestoredLog");
 
+    private final CurrentEngine<?> current;
+    private final ReplicaLog replicaLog;
     private final SnapshotDemand snapshots;
     private final Optional<Feed> feed;
     private final Holds.Hold hold;
@@ -38,15 +42,22 @@ public final class RestoredLog extends LoopTask {
     private boolean isDropping;
 
     /** Creates the task. The newest snapshot must be restored. */
-    public RestoredLog(ReplicaLoop<?> loop, SnapshotDemand snapshots, Optional<Feed> feed) {
+    public RestoredLog(
+            TaskContext loop,
+            ReplicaLog replicaLog,
+            CurrentEngine<?> current,
+            SnapshotDemand snapshots,
+            Optional<Feed> feed) {
         super(loop);
+        this.current = current;
+        this.replicaLog = replicaLog;
         this.snapshots = snapshots;
         this.feed = feed;
-        lastIndex = loop.log().tail().lastIndex();
+        lastIndex = loop.tail().lastIndex();
         hold = loop.holds().create("the end of the restored log", Holds.Scope.SERVING);
-        if (exists(loop.log().stored(), loop.log().tail())) {
+        if (exists(replicaLog.stored(), loop.tail())) {
             hold.set(true);
-            loop.log().stored().beginHistoryIfRestored(loop.context(), lastIndex);
+            replicaLog.stored().beginHistoryIfRestored(loop.context(), lastIndex);
         }
     }
 
@@ -77,7 +88,7 @@ public final class RestoredLog extends LoopTask {
         if (!isPending()) {
             return Optional.empty();
         }
-        long applied = loop.apply().appliedIndex();
+        long applied = loop.appliedState().appliedIndex();
         return Optional.of(
                 applied < lastIndex
                         ? "applies the restored log, at entry " + applied + " of " + lastIndex
@@ -92,7 +103,7 @@ public final class RestoredLog extends LoopTask {
                     loop.context().name(),
                     lastIndex);
             Membership members = loop.progress().membership();
-            loop.current().suspend(new IdleEngine<>(IdleEngine.progress(Role.FOLLOWER, 0, lastIndex, members)));
+            current.suspend(new IdleEngine<>(IdleEngine.progress(Role.FOLLOWER, 0, lastIndex, members)));
         }
     }
 
@@ -108,15 +119,15 @@ public final class RestoredLog extends LoopTask {
 
     @Override
     protected void beforeProposals(long nowNanos) {
-        if (!isPending() || !loop.apply().hasFinished(lastIndex)) {
+        if (!isPending() || !loop.appliedState().hasFinished(lastIndex)) {
             return;
         }
         if (!isDropping) {
             snapshots.covering(lastIndex).ifPresentOrElse(snapshot -> drop(snapshot, nowNanos), snapshots::take);
-        } else if (!loop.current().isSuspended()) {
-            feed.ifPresent(events -> events.backupEndsAt(loop.apply().identity(), lastIndex));
+        } else if (!current.isSuspended()) {
+            feed.ifPresent(events -> events.backupEndsAt(loop.appliedState().identity(), lastIndex));
             hold.set(false);
-            loop.apply().proceed();
+            loop.appliedState().proceed();
             loop.activateAll();
         }
     }
@@ -124,7 +135,7 @@ public final class RestoredLog extends LoopTask {
     /** {@code Repairs} ends the takeover after its write, and selects the snapshot for the first engine. */
     private void drop(SnapshotMeta snapshot, long nowNanos) {
         var change = new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(snapshot.position()));
-        loop.current().suspend(new Takeover<>(loop.log(), change, loop.progress(), nowNanos));
+        current.suspend(new Takeover<>(replicaLog, change, loop.progress(), nowNanos));
         isDropping = true;
     }
 }

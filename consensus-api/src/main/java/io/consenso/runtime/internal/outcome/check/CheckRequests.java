@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.outcome.check;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.EntryHeader;
@@ -16,14 +16,14 @@ public final class CheckRequests extends LoopTask {
     private final StateCheck check;
     private volatile boolean isWanted;
 
-    public CheckRequests(ReplicaLoop<?> loop, StateCheck check) {
+    public CheckRequests(TaskContext loop, StateCheck check) {
         super(loop);
         this.check = check;
     }
 
     /** Logs a check, if this replica leads. Returns the index of the next check that it applies. */
     public CompletableFuture<Long> begin() {
-        if (!Format.DIGESTS.isPartOf(loop.apply().version())) {
+        if (!Format.DIGESTS.isPartOf(loop.appliedState().version())) {
             throw new IllegalArgumentException("a check needs version 3 of the library on all members");
         }
         CompletableFuture<Long> logged = check.next();
@@ -37,7 +37,7 @@ public final class CheckRequests extends LoopTask {
         if (!loop.setup().kind().hasState()) {
             return CheckReply.newBuilder().setProblem("it is a witness").build();
         }
-        boolean hasHalted = loop.end().fault().isPresent();
+        boolean hasHalted = loop.fault().isPresent();
         CheckReply outcome = check.outcome(index);
         return hasHalted && !outcome.hasDigest()
                 ? outcome.toBuilder().setProblem("it has halted").build()

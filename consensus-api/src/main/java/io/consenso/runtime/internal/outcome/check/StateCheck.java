@@ -8,10 +8,10 @@ import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.codec.LegacyEncoding;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.core.apply.Views;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.effects.CommandEffects;
 import io.consenso.runtime.internal.effects.StateEffects;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -53,7 +53,7 @@ public final class StateCheck implements StatePart, OtherCapture {
     private final ReplicatedState machine;
     private final Optional<Views> views;
     private final @Nullable CommandEffects effects;
-    private final ApplyLane apply;
+    private final StateAccess apply;
     private final DigestComparison comparison;
     private BooleanSupplier otherCapture = () -> false;
     private Runnable released = () -> {};
@@ -76,10 +76,10 @@ public final class StateCheck implements StatePart, OtherCapture {
     private volatile boolean holdsSnapshot;
     private volatile long repeated;
 
-    public StateCheck(ReplicaLoop<?> loop, DigestComparison comparison, StateEffects stateEffects) {
+    public StateCheck(TaskContext loop, StateAccess apply, DigestComparison comparison, StateEffects stateEffects) {
         this.comparison = comparison;
         context = loop.context();
-        apply = loop.apply();
+        this.apply = apply;
         machine = apply.replication().state();
         views = apply.views();
         effects = stateEffects.ofCommands();

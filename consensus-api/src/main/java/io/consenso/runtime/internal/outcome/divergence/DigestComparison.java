@@ -7,11 +7,11 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.core.Holds;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.health.CatchUp;
 import io.consenso.runtime.internal.leadership.HandOverReason;
 import io.consenso.runtime.internal.leadership.LeadershipTransfer;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class DigestComparison extends LoopTask implements EnvelopeFields {
     private final ReplicaContext context;
     private final StoredState stored;
-    private final ApplyLane apply;
+    private final StateAccess apply;
     private final CatchUp catchUp;
     private final LeadershipTransfer transfer;
     private final Outcomes outcomes;
@@ -41,15 +41,16 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
     /** Created at the first difference or check, so most replicas never have one. */
     private volatile @Nullable DivergenceSearch search;
 
-    public DigestComparison(ReplicaLoop<?> loop, CatchUp catchUp, LeadershipTransfer transfer) {
+    public DigestComparison(
+            TaskContext loop, StoredState stored, StateAccess apply, CatchUp catchUp, LeadershipTransfer transfer) {
         super(loop);
         this.catchUp = catchUp;
         this.transfer = transfer;
         context = loop.context();
-        stored = loop.log().stored();
-        apply = loop.apply();
-        Replay replay = new Replay(loop.log().tail().lastIndex(), context.host().wallMillis(), catchUp::isReachedBy);
-        outcomes = new Outcomes(loop, replay, this);
+        this.stored = stored;
+        this.apply = apply;
+        Replay replay = new Replay(loop.tail().lastIndex(), context.host().wallMillis(), catchUp::isReachedBy);
+        outcomes = new Outcomes(loop, apply, replay, this);
         Holds.Hold differs = loop.holds().create("a decision on replicas that differ", Holds.Scope.SERVING);
         outcomes.guard().onChange(() -> differs.set(!outcomes.guard().mayServe()));
         samples = new DigestSamples(outcomes.digest(), (peer, sample, isEqual) -> {
@@ -254,7 +255,7 @@ public final class DigestComparison extends LoopTask implements EnvelopeFields {
 
         @Override
         public void halt(Throwable cause) {
-            loop.end().halt(cause);
+            loop.halt(cause);
         }
     }
 }

@@ -4,13 +4,14 @@ package io.consenso.runtime.internal.outcome.divergence;
 
 import io.consenso.Bytes;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
-import io.consenso.runtime.internal.core.log.LogTail;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.loop.EntryAppender;
+import io.consenso.runtime.internal.core.loop.EntryFields;
 import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.spi.LogView;
 import java.time.Duration;
 
 /** Lets a leader seal its outcomes: in the next entry with commands, or in an entry of its own if none follows. */
@@ -18,8 +19,8 @@ public final class IdleSeal extends LoopTask {
     /** A shorter wait would double the entries of more workloads. Outcomes have no seal for this long. */
     private static final long WAIT_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final LogTail tail;
-    private final ApplyLane apply;
+    private final LogView tail;
+    private final AppliedState apply;
     private final EntryAppender entries;
     private final Seals seals;
     private final EntryKind kind;
@@ -32,21 +33,21 @@ public final class IdleSeal extends LoopTask {
 
     private long dueAtNanos = NEVER;
 
-    public IdleSeal(ReplicaLoop<?> loop, Seals seals) {
+    public IdleSeal(TaskContext loop, EntryFields fields, Seals seals) {
         super(loop);
         this.seals = seals;
-        tail = loop.log().tail();
-        apply = loop.apply();
+        tail = loop.tail();
+        apply = loop.appliedState();
         entries = loop.entries();
         isAwaited = loop.context().options().replyAfterSeal();
         kind = isAwaited ? EntryKind.AWAITED_SEAL : EntryKind.SEAL;
-        loop.batcher().fields().takeSealsFrom(() -> seals.take(apply.appliedIndex()));
+        fields.takeSealsFrom(() -> seals.take(apply.appliedIndex()));
     }
 
     /** A replica that is about to stop does not wait. */
     @Override
     protected void afterProposals(long nowNanos) {
-        boolean isStopping = loop.end().isStopping();
+        boolean isStopping = loop.isStopping();
         // An entry that is not in the log yet takes the outcomes along.
         if (dueAtNanos != NEVER
                 && (isStopping || nowNanos >= dueAtNanos || (isAwaited && entries.isDrained()))

@@ -14,9 +14,9 @@ import io.consenso.ViewableState;
 import io.consenso.internal.calls.Leases;
 import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.apply.StatePart;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -41,7 +41,7 @@ public final class Outcomes implements StatePart, StateTrust {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.digest.Outcomes");
 
     private final ReplicaContext context;
-    private final ApplyLane apply;
+    private final StateAccess apply;
     private final LogView log;
     private final DigestComparison comparison;
     private final boolean hasAdmission;
@@ -59,12 +59,12 @@ public final class Outcomes implements StatePart, StateTrust {
     private boolean hasWarned;
     private boolean hasUnreadableLog;
 
-    Outcomes(ReplicaLoop<?> loop, Replay replay, DigestComparison comparison) {
+    Outcomes(TaskContext loop, StateAccess apply, Replay replay, DigestComparison comparison) {
         this.replay = replay;
         this.comparison = comparison;
         context = loop.context();
-        apply = loop.apply();
-        log = loop.log().tail();
+        this.apply = apply;
+        log = loop.tail();
         hasAdmission = apply.replication().newAdmission(context.name()).isPresent();
         guard = new DivergenceGuard(
                 tolerance(context.options(), isPlain() && !context.implied().countsOnSeals()));

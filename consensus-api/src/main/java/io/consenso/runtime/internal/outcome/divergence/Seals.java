@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.outcome.divergence;
 
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.SealReader.SealedCall;
 import io.consenso.spi.MalformedFrameException;
@@ -30,7 +30,7 @@ public final class Seals {
     private static final long UNSEALED_BYTES_MAX = 2 << 20;
 
     private final ReplicaContext context;
-    private final ApplyLane apply;
+    private final AppliedState apply;
     private final DivergenceGuard guard;
     private final Replay replay;
     private final Runnable mismatchChanged;
@@ -61,7 +61,7 @@ public final class Seals {
     private long warnedTo;
 
     /** @param mismatchChanged called on the apply lane, without a lock */
-    Seals(ReplicaContext context, ApplyLane apply, DivergenceGuard guard, Replay replay, Runnable mismatchChanged) {
+    Seals(ReplicaContext context, AppliedState apply, DivergenceGuard guard, Replay replay, Runnable mismatchChanged) {
         this.context = context;
         this.apply = apply;
         this.guard = guard;

@@ -5,9 +5,12 @@ package io.consenso.runtime.internal.outcome.finality;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.core.apply.ApplyLane;
+import io.consenso.runtime.internal.core.apply.AppliedState;
+import io.consenso.runtime.internal.core.apply.StateAccess;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.core.loop.LoopTask;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.outcome.divergence.DigestComparison;
 import io.consenso.runtime.internal.outcome.divergence.DigestSamples;
 import io.consenso.runtime.internal.outcome.divergence.Outcomes;
@@ -34,10 +37,12 @@ public final class OutcomeConfirmations extends LoopTask {
     private static final byte ASK_WHEN_APPLIED = 1;
     private static final byte ASK_NOW = 2;
 
+    private final StateAccess apply;
+    private final StoredState stored;
     private final RunningDigest digest;
     private final OutcomeQuorum quorum;
     private final DigestSamples answers;
-    private final ApplyLane.Watch watch;
+    private final AppliedState.Watch watch;
     private final Map<PeerId, Questions> open = new TreeMap<>();
     private Runnable releaseReplies = () -> {};
     private long askedTo;
@@ -47,24 +52,27 @@ public final class OutcomeConfirmations extends LoopTask {
     /** The range of entries for which a peer awaits an answer. */
     private record Questions(long first, long last) {}
 
-    private OutcomeConfirmations(ReplicaLoop<?> loop, RunningDigest digest) {
+    private OutcomeConfirmations(
+            TaskContext loop, StoredState stored, StateAccess apply, LocalRequests requests, RunningDigest digest) {
         super(loop);
+        this.apply = apply;
+        this.stored = stored;
         this.digest = digest;
         quorum = new OutcomeQuorum(
                 loop.context().self(), loop.context().version().application());
         answers = new DigestSamples(digest, quorum::compared);
-        watch = loop.apply().newWatch(() -> submit(this::answerApplied));
+        watch = apply.newWatch(() -> submit(this::answerApplied));
     }
 
     /** Creates this task, and connects the other classes of this package with the replica. */
-    public static OutcomeConfirmations install(ReplicaLoop<?> loop, DigestComparison digests) {
+    public static OutcomeConfirmations install(
+            TaskContext loop, StoredState stored, StateAccess apply, LocalRequests requests, DigestComparison digests) {
         Outcomes outcomes = digests.outcomes();
-        var apply = loop.apply();
-        var task = new OutcomeConfirmations(loop, outcomes.digest());
-        var overruled = new OverruledReplies(loop, outcomes.guard());
+        var task = new OutcomeConfirmations(loop, stored, apply, requests, outcomes.digest());
+        var overruled = new OverruledReplies(loop, stored, requests, outcomes.guard());
         digests.onVerdicts(() -> overruled.update(digests.known()));
         if (loop.context().options().replyAfterSeal()) {
-            var held = new HeldReplies(loop.context(), loop.requests(), outcomes, task, apply.lane(), apply::version);
+            var held = new HeldReplies(loop.context(), requests, outcomes, task, apply.lane(), apply::version);
             task.releaseReplies = held::release;
             apply.replyThrough(held);
         }
@@ -112,10 +120,10 @@ public final class OutcomeConfirmations extends LoopTask {
             quorum.missing().forEach(peer -> send(peer, ASK_NOW, digest.lastIndex(), 0));
         }
         retryAtNanos = quorum.missing().isEmpty() ? NEVER : Math.min(retryAtNanos, nowNanos + RETRY_NANOS);
-        long reached = quorum.finalTo(loop.apply().version().application(), nowNanos);
+        long reached = quorum.finalTo(apply.version().application(), nowNanos);
         if (reached > finalTo) {
             finalTo = reached;
-            loop.apply().submitSlow(releaseReplies);
+            apply.submitSlow(releaseReplies);
         }
     }
 
@@ -139,7 +147,7 @@ public final class OutcomeConfirmations extends LoopTask {
     protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
         if (envelope.content().length() < FRAME_BYTES) {
             throw new MalformedFrameException("a frame about an outcome is too short");
-        } else if (loop.log().stored().peers().isOther(from, envelope.storageId())) {
+        } else if (stored.peers().isOther(from, envelope.storageId())) {
             return;
         }
         ByteBuffer fields = envelope.content().asByteBuffer();

@@ -5,7 +5,8 @@ package io.consenso.runtime.internal.outcome.finality;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.runtime.internal.core.log.StoredState;
-import io.consenso.runtime.internal.core.loop.ReplicaLoop;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard;
 import io.consenso.runtime.proto.OverruledReply;
@@ -35,11 +36,11 @@ final class OverruledReplies {
     /** The entry from which on the replies of the current difference are reported. */
     private long reportedFrom = Long.MAX_VALUE;
 
-    OverruledReplies(ReplicaLoop<?> loop, DivergenceGuard guard) {
+    OverruledReplies(TaskContext loop, StoredState stored, LocalRequests requests, DivergenceGuard guard) {
         this.guard = guard;
         context = loop.context();
-        stored = loop.log().stored();
-        repliedTo = loop.requests().counts().repliedTo();
+        this.stored = stored;
+        repliedTo = requests.counts().repliedTo();
     }
 
     /** Reports the replies that these verdicts overrule, and ends a list that has expired. */
