@@ -9,6 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
@@ -121,6 +122,25 @@ class PromptLeaderTest extends ReplicaTest {
         }
         assertThat(burst).isCompleted();
         assertThat(leads(leader)).isTrue();
+    }
+
+    /** The first attempt may go to a voter that has just fallen silent. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aLeaderWithoutSpaceRepeatsAFailedHandOver(int place) {
+        PeerId leader = start(5);
+        propose(leader, "first");
+        run(1_000);
+        PeerId silent = others(leader).get(place);
+        simulation
+                .network()
+                .filter((from, to, group, frame) -> to.equals(silent) || from.equals(silent)
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+        node(leader).disk().lowOnSpace(true);
+        propose(others(leader).get(2), "second");
+        run(10_000);
+        assertThat(leads(leader)).isFalse();
     }
 
     private PeerId started() {
