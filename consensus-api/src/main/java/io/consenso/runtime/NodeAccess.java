@@ -171,6 +171,11 @@ public final class NodeAccess {
         replica.setSuspended(isSuspended);
     }
 
+    /** Returns whether the replica has lately found the member too slow to lead. */
+    public static boolean isSlowLeader(Replica replica, PeerId member) {
+        return replica.isSlowLeader(member);
+    }
+
     /** Returns why the replica has halted, without waiting for the disk. */
     public static Optional<Throwable> fault(Replica replica) {
         return replica.fault();

@@ -502,6 +502,10 @@ public final class Replica implements GroupCalls, AutoCloseable {
         running.ability().setSuspended(isSuspended);
     }
 
+    boolean isSlowLeader(PeerId member) {
+        return running.isSlowLeader(member);
+    }
+
     Optional<Throwable> fault() {
         return running.fault();
     }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ import org.slf4j.Logger;
 /**
  * Decides who leads next: a voter that can {@linkplain #isPrompt answer promptly}, unless the application names one. It
  * hands over at a request, for a {@link HandOverReason}, to a preferred leader, and before this replica stops. Loop lane
- * only, except {@link #request} and {@link #resign}.
+ * only, except {@link #request}, {@link #isSlow} and {@link #resign}.
  */
 public final class LeadershipTransfer extends LoopTask {
     private static final Logger LOG = ForeignText.logger(LeadershipTransfer.class);
@@ -60,6 +61,9 @@ public final class LeadershipTransfer extends LoopTask {
 
     /** When each preferred leader that was passed over may be tried again. */
     private final Map<PeerId, Long> pausedUntil = new HashMap<>();
+
+    /** Until when each leader that this replica has outpaced counts as slow. */
+    private final Map<PeerId, Long> slowUntil = new ConcurrentHashMap<>();
 
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
 
@@ -265,6 +269,18 @@ public final class LeadershipTransfer extends LoopTask {
         if (context.options().preferredLeaders().contains(leader)) {
             pausedUntil.put(leader, context.host().nanoTime() + PAUSE_NANOS);
         }
+    }
+
+    /** Passes over a leader that applies commands much more slowly than this replica. */
+    void passOverSlow(PeerId leader) {
+        passOver(leader);
+        slowUntil.keySet().retainAll(loop.progress().membership().voters());
+        slowUntil.put(leader, context.host().nanoTime() + PAUSE_NANOS);
+    }
+
+    /** Returns whether the member has lately been too slow to lead, so that it would hand over again. Any thread. */
+    public boolean isSlow(PeerId member) {
+        return context.host().nanoTime() < slowUntil.getOrDefault(member, Long.MIN_VALUE);
     }
 
     @Override

@@ -115,7 +115,7 @@ public final class SlowLeader extends LoopTask {
             transfer.handOver(HandOverReason.SLOW, from::equals);
         } else if (message.getStep() == Succession.Step.PACE && outpaces(message)) {
             quietUntilNanos = nowNanos + LeadershipTransfer.PAUSE_NANOS;
-            transfer.passOver(from);
+            transfer.passOverSlow(from);
             send(from, message.toBuilder().setStep(Succession.Step.FASTER));
         }
     }

@@ -264,6 +264,10 @@ public final class RunningReplica implements ServedReplica {
         return features.transfer.request(to);
     }
 
+    public boolean isSlowLeader(PeerId member) {
+        return features.transfer.isSlow(member);
+    }
+
     @Override
     public ServingAbility ability() {
         return features.ability;

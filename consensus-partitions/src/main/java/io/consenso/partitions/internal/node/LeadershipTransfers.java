@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.partitions.internal.base.Settings;
 import io.consenso.partitions.proto.Duty;
+import io.consenso.runtime.NodeAccess;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;
 import java.util.HashMap;
@@ -62,7 +63,10 @@ final class LeadershipTransfers {
         // A new leader would have to begin the change of the members again.
         boolean isAtRest =
                 members.change().isEmpty() && HeldReplica.ids(members.voters()).equals(duty.getWantedList());
-        if (isAtRest && duty.getWantedList().contains(duty.getLeader()) && !attempts.containsKey(duty.getPartition())) {
+        if (isAtRest
+                && duty.getWantedList().contains(duty.getLeader())
+                && !attempts.containsKey(duty.getPartition())
+                && !NodeAccess.isSlowLeader(replica, PeerId.of(duty.getLeader()))) {
             beginOrWait(duty, replica, nowNanos);
         }
         return true;

@@ -5,6 +5,7 @@ package io.consenso.tests.partitions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.CommandContext;
 import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.runtime.Replica;
@@ -15,6 +16,8 @@ import io.consenso.tests.runtime.fixture.Tally;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -68,10 +71,7 @@ class HangingPartitionTest extends PartitionedTest {
     void theBalancerHandsBackOnlyAfterTheHang() {
         prepare(3);
         cluster.found(1, 2, 3);
-        Replica leader = cluster.replicasOf(cluster.group(0))
-                .filter(replica -> replica.status().role() == Role.LEADER)
-                .findAny()
-                .orElseThrow();
+        Replica leader = leader();
         int number = PartitionedCluster.number(leader.node().self());
         SimulatedNode node = cluster.node(number);
         var unused = node.call(
@@ -89,5 +89,77 @@ class HangingPartitionTest extends PartitionedTest {
         assertThat(leader.status().epoch()).isEqualTo(epoch);
         cluster.run(10_000);
         assertBalanced(cluster.awaitSettled());
+    }
+
+    @Test
+    void theBalancerHandsBackToASlowLeaderOnlyAfterAPause() {
+        int planned = foundWithSlowLeader(1);
+        long epoch = leader().status().epoch();
+        PartitionedCluster.Caller client = cluster.client(1);
+        for (int i = 0; i < 400; i++) {
+            var unused = client.add(0);
+            cluster.run(100);
+            if (i == 120) {
+                assertThat(leader().status().epoch()).isGreaterThan(epoch);
+                epoch = leader().status().epoch();
+            }
+        }
+        assertThat(leader().status().epoch()).isEqualTo(epoch);
+        assertThat(leaderNumber()).isNotEqualTo(planned);
+        cluster.run(300_000);
+        assertThat(leaderNumber()).isEqualTo(planned);
+    }
+
+    @Test
+    void theBalancerHandsBackOnlyAfterTheReplay() {
+        int planned = foundWithSlowLeader(3);
+        for (int i = 1; i <= 100; i++) {
+            addToAll(cluster.member(planned), i);
+            cluster.run(400);
+        }
+        cluster.crash(planned);
+        cluster.run(2_000);
+        cluster.boot(planned);
+        for (int i = 0; i < 15; i++) {
+            cluster.run(1_000);
+            assertThat(leadsAny(planned)).isFalse();
+        }
+        cluster.run(20_000);
+        assertThat(leadsAny(planned)).isTrue();
+    }
+
+    /** Returns the planned leader of partition 0, which needs 200 ms for a command. */
+    private int foundWithSlowLeader(int partitions) {
+        prepare(partitions);
+        AtomicInteger slow = new AtomicInteger();
+        cluster.settings = (number, builder) -> builder.stateMachine(any -> new Tally() {
+            @Override
+            protected Long apply(Long command, CommandContext<Long, Long> context) {
+                cluster.node(number).takes(Duration.ofMillis(number == slow.get() ? 200 : 1));
+                return super.apply(command, context);
+            }
+        });
+        cluster.found(1, 2, 3);
+        slow.set(leaderNumber());
+        return slow.get();
+    }
+
+    private boolean leadsAny(int number) {
+        return Stream.of(0, 1, 2)
+                .map(cluster::group)
+                .flatMap(cluster::replicasOf)
+                .anyMatch(replica -> replica.status().role() == Role.LEADER
+                        && replica.node().self().equals(PartitionedCluster.n(number)));
+    }
+
+    private int leaderNumber() {
+        return PartitionedCluster.number(leader().node().self());
+    }
+
+    private Replica leader() {
+        return cluster.replicasOf(cluster.group(0))
+                .filter(replica -> replica.status().role() == Role.LEADER)
+                .findAny()
+                .orElseThrow();
     }
 }
