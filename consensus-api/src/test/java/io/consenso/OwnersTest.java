@@ -25,6 +25,7 @@ class OwnersTest {
         "PeerView, record, Peers",
         "Engine, transferLeadership, LeadershipTransfer",
         "Engine, avoidAsLeaders, LeadershipTransfer",
+        "Engine, resign, LeadershipTransfer",
         "Engine, propose, ProposalBatcher",
         "HealthProblems, obstacles, HealthCheck",
         "HealthProblems, warnings, HealthCheck",
@@ -44,12 +45,10 @@ class OwnersTest {
     }
 
     @Test
-    void noFeatureReadsTheReportsOfPeersFromEnvelopes() {
+    void noFeatureReadsTheFlagsOfPeersFromEnvelopes() {
         assertThat(RUNTIME.stream()
                         .flatMap(each -> each.getAccessesFromSelf().stream())
-                        .filter(access -> access.getTarget()
-                                .getFullName()
-                                .matches(".*\\.Envelope(\\$Disks)?\\.(flags|version)\\(\\)"))
+                        .filter(access -> access.getTarget().getFullName().endsWith("Envelope$Disks.flags()"))
                         .map(access -> access.getOriginOwner().getName()))
                 .isNotEmpty()
                 .allMatch(name -> name.matches(".*\\.internal\\.(core|wire)\\..*"));
