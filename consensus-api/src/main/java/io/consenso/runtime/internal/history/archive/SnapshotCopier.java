@@ -30,6 +30,9 @@ final class SnapshotCopier {
     private static final int DELETIONS_PER_STEP = 200;
     private static final long UNCHECKED = -1;
 
+    /** A restore could fetch about so many bytes in the time that the request for one segment adds. */
+    private static final long REQUEST_BYTES = 128 << 10;
+
     /** After so many pauses without a confirmation, no other member with a state seems to run. */
     private static final int PAUSES_MAX = 15;
 
@@ -116,11 +119,15 @@ final class SnapshotCopier {
         long retentionMillis = context.options().archiveRetention().toMillis();
         boolean isOld =
                 newest.index() == 0 || ageMillis >= Math.min(AGE_MILLIS_MAX, retentionMillis / SNAPSHOTS_PER_RETENTION);
-        long grownBytes = facts.logBytes() - logBytesAtNewest;
+        // An estimate, because a count would begin anew with each leader.
+        long segments = Math.min(
+                facts.log().end().index() - newest.index(),
+                ageMillis / Math.max(1, context.options().archiveInterval().toMillis()));
+        long logCostBytes = facts.logBytes() - logBytesAtNewest + segments * REQUEST_BYTES;
         return candidate(facts)
                 .filter(local -> isOld
                         || isFirstOfVersion(local, facts)
-                        || grownBytes >= Math.max(LOG_BYTES_MIN, local.length()))
+                        || logCostBytes >= Math.max(LOG_BYTES_MIN, local.length()))
                 .isPresent();
     }
 

@@ -291,6 +291,23 @@ class ArchiveWriterTest extends ArchivingTest {
     }
 
     @Test
+    void aSnapshotIsArchivedInPlaceOfManySmallSegments() {
+        options.archiveInterval(Duration.ofMillis(100));
+        PeerId only = start(1);
+        for (int archived : List.of(1, 1, 2)) {
+            for (int i = 0; i < 600; i++) {
+                propose(only, "c");
+                run(100);
+            }
+            checkpoint(only);
+            run(3_000);
+            propose(only, "c");
+            run(3_000);
+            assertThat(store.keys("/snapshots/")).hasSize(archived);
+        }
+    }
+
+    @Test
     void theFirstSnapshotOfANewVersionIsArchived() {
         PeerId only = start(1);
         for (int version : List.of(1, 1, 2, 2)) {
