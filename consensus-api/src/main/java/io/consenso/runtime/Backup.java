@@ -16,6 +16,7 @@ import io.consenso.runtime.internal.history.restore.RestorePoint;
 import io.consenso.runtime.internal.history.restore.RestoreTarget;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.Moment;
+import io.consenso.runtime.internal.history.store.ReadAheadStore;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.Identity;
@@ -205,6 +206,9 @@ public record Backup(long index, long length, int checksum) {
      * Restores a moment of an archive into a storage that no node uses, and returns its history and last entry. Continue as
      * after {@link #restore}. The replica applies the archived entries at its first start. Does not close the archive.
      *
+     * <p>A store that keeps its caller waiting is read by up to 48 further threads. Unlike {@code consenso restore}, this
+     * method does not wait for the end of an outage.
+     *
      * @param until a log index, a time such as {@code 2027-01-31T14:05:00Z}, or {@code latest}
      * @param history the id of a history, or {@code ""} for the one that the group had at that moment
      * @throws IllegalArgumentException if {@code until} cannot be parsed
@@ -216,12 +220,14 @@ public record Backup(long index, long length, int checksum) {
             throws IOException {
         Moment moment = Moment.parse(until);
         Optional<String> choice = Optional.of(history).filter(id -> !id.isEmpty());
-        RestorePoint point = RestorePoint.find(new Archive(archive).history(group, choice, moment), moment);
-        point.restoreTo(new RestoreTarget(storage, group, self));
-        return new Description(
-                point.last().index(),
-                Optional.of(group),
-                Optional.of(point.history().identity()));
+        try (ReadAheadStore reader = new ReadAheadStore(archive)) {
+            RestorePoint point = RestorePoint.find(new Archive(reader).history(group, choice, moment), moment);
+            point.restoreTo(new RestoreTarget(storage, group, self));
+            return new Description(
+                    point.last().index(),
+                    Optional.of(group),
+                    Optional.of(point.history().identity()));
+        }
     }
 
     /**

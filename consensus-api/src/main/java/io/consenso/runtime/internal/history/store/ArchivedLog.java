@@ -79,6 +79,7 @@ final class ArchivedLog {
                         && Segment.isSameFolder(index + 1, segment.last().index());
                 segment = Segment.next(listing)) {
             if (segment.first() <= index + 1 && index < segment.last().index()) {
+                listing.expectRest();
                 try {
                     List<Entry> entries = segment.read(folder);
                     ahead = listing;

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** Reads parts one after the other, and holds one chunk at a time. A read that has failed can be repeated. */
@@ -38,9 +39,16 @@ final class ChunkStream extends InputStream {
         return bytes;
     }
 
+    private static Stream<String> chunksFrom(StoredPart stored, long offset) {
+        return Stream.iterate(offset, at -> at == offset || at < stored.part().length(), at -> at + Folder.OBJECT_BYTES)
+                .map(stored::chunkAt);
+    }
+
     private boolean fill() throws IOException {
         while (!chunk.hasRemaining() && !parts.isEmpty()) {
             StoredPart stored = parts.element();
+            chunks.expect(Stream.concat(
+                    chunksFrom(stored, offset), parts.stream().skip(1).flatMap(later -> chunksFrom(later, 0))));
             ByteBuffer next = chunks.get(stored.chunkAt(offset), in -> in);
             crc.update(next.duplicate());
             boolean isLast = offset + next.remaining() == stored.part().length();

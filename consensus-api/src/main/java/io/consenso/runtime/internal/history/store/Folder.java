@@ -94,6 +94,13 @@ record Folder(ArchiveStore store, String prefix) {
         }
     }
 
+    /** Announces the name that is read next, and those that probably follow. */
+    void expect(Stream<String> names) {
+        if (store instanceof ReadAheadStore reader) {
+            reader.expect(names.map(prefix::concat));
+        }
+    }
+
     ArchiveDamageException damaged(String name) {
         return new ArchiveDamageException("the object " + prefix + name + " is damaged");
     }
@@ -144,6 +151,13 @@ record Folder(ArchiveStore store, String prefix) {
                 }
             }
             return null;
+        }
+
+        /** Announces that the objects are read in order, beginning with the one that {@link #next} has returned. */
+        void expectRest() {
+            expect(Stream.concat(Stream.of(after), page.stream())
+                    .map(key -> key.substring(prefix.length()))
+                    .filter(names.asMatchPredicate()));
         }
 
         List<Matcher> all() throws IOException {

@@ -96,6 +96,7 @@ public final class Verification {
         for (Segment segment = Segment.next(listing);
                 segment != null && segment.first() <= end;
                 segment = Segment.next(listing)) {
+            listing.expectRest();
             if (isIntact(segment)) {
                 long first = segment.first();
                 while (!runs.isEmpty() && runs.lastEntry().getValue().index() + 1 >= first) {
