@@ -44,6 +44,17 @@ final class Progress implements AutoCloseable {
         step = () -> next + ": " + (bytes.getAsLong() >> 20) + " MiB";
     }
 
+    /** Adds a status to this step, and returns a function that begins further steps with it. Another thread calls the supplier. */
+    synchronized Consumer<String> stepsWith(Supplier<String> status) {
+        Consumer<String> steps = next -> {
+            synchronized (this) {
+                step = () -> next + ": " + status.get();
+            }
+        };
+        steps.accept(step.get());
+        return steps;
+    }
+
     private synchronized void show() {
         if (!isClosed) {
             out.accept(ForeignText.line(step.get()) + " ("

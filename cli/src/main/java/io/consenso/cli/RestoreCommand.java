@@ -3,6 +3,7 @@
 package io.consenso.cli;
 
 import io.consenso.PeerId;
+import io.consenso.cli.internal.ArchiveDownload;
 import io.consenso.cli.internal.ArchiveRestore;
 import io.consenso.cli.internal.ArchiveSelection;
 import io.consenso.cli.internal.PartitionName;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
@@ -149,12 +151,14 @@ final class RestoreCommand extends DirectoryCommand {
         List<ArchiveRestore.Row> rows;
         Optional<String> warning;
         try (Progress progress = new Progress("reading the archive");
-                ArchiveStore store = ArchiveStore.open(location)) {
-            Archive archive = new Archive(store);
+                ArchiveStore store = ArchiveStore.open(location);
+                ArchiveDownload download = new ArchiveDownload(store)) {
+            Consumer<String> steps = progress.stepsWith(download::status);
+            Archive archive = new Archive(download);
             ArchiveSelection all = ArchiveSelection.of(archive.groups(), from, group, isGroupExplicit());
             ArchiveSelection selected = only == null ? all : all.only(only);
             ArchiveRestore restore = new ArchiveRestore(archive, selected, Optional.ofNullable(history), moment);
-            rows = inStorage(storage -> restore.writeTo(storage, id, progress::step));
+            rows = inStorage(storage -> restore.writeTo(storage, id, steps));
             warning = restore.warning();
             lines.addAll(restore.report());
             lines.add(

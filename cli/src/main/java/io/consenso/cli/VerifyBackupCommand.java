@@ -3,6 +3,7 @@
 package io.consenso.cli;
 
 import io.consenso.GroupIdentity;
+import io.consenso.cli.internal.ArchiveDownload;
 import io.consenso.cli.internal.ArchiveReport;
 import io.consenso.cli.internal.PartitionsBackup;
 import io.consenso.runtime.Backup;
@@ -60,8 +61,9 @@ final class VerifyBackupCommand extends PrintingCommand {
     private int verifyArchive() throws IOException {
         ArchiveReport report;
         try (ArchiveStore store = ArchiveStore.open(location);
+                ArchiveDownload download = new ArchiveDownload(store);
                 Progress progress = new Progress("checking the archive")) {
-            report = ArchiveReport.of(new Archive(store), progress::step);
+            report = ArchiveReport.of(new Archive(download), progress.stepsWith(download::status));
         }
         print(report.lines(), report);
         return report.isIntact() ? 0 : Consenso.FAILED;
