@@ -57,6 +57,22 @@ class VerifyArchiveTest {
     }
 
     @Test
+    void aHistoryThatStoppedBeforeItsFirstSnapshotPassesOnceAnotherGoesOn() throws IOException {
+        HistoryWriter original = write("kv");
+        HistoryWriter restored = new Archive(ArchiveStore.open(directory.toString()))
+                .writer("kv", new GroupIdentity(0xA1, 7), 5000, Duration.ofDays(1));
+        assertThat(verify(1, directory.toString())).contains("nothing can be restored");
+        original.heartbeat(3, 9_000_000);
+        assertThat(verify(0, directory.toString())).contains("stopped before its first snapshot; history a1-7");
+        restored.append(new LogPoint(3, 6000), List.of(new Entry(4, 1, Entry.Kind.NOOP, Bytes.EMPTY)));
+        assertThat(verify(0, directory.toString())).contains("stopped before its first snapshot; history a1-7");
+
+        // A history that ran for hours has probably lost its snapshots.
+        restored.heartbeat(4, 8_000_000);
+        assertThat(verify(1, directory.toString())).contains("nothing can be restored");
+    }
+
+    @Test
     void failsIfAPartitionIsMissing() throws IOException {
         write("orders.0-of-2");
         assertThat(verify(1, directory.toString())).contains("orders.1-of-2: not in the archive");

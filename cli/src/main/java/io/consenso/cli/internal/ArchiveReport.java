@@ -49,9 +49,10 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
         List<String> groups = archive.groups();
         List<History> histories = new ArrayList<>();
         for (String group : groups) {
-            for (ArchivedHistory history : archive.histories(group)) {
+            List<ArchivedHistory> all = archive.histories(group);
+            for (ArchivedHistory history : all) {
                 progress.accept("checking " + history);
-                histories.add(check(history));
+                histories.add(check(history, all));
             }
         }
         histories.sort(
@@ -68,7 +69,7 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
                         .toList());
     }
 
-    private static History check(ArchivedHistory history) throws IOException {
+    private static History check(ArchivedHistory history, List<ArchivedHistory> all) throws IOException {
         long completeUntil = history.completeUntilMillis();
         Verification.Report report = Verification.of(history);
         return new History(
@@ -79,7 +80,7 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
                         .map(range -> new Range(Point.of(range.first()), Point.of(range.last())))
                         .toList(),
                 report.problems().isEmpty() ? format(completeUntil) : null,
-                report.problems());
+                report.isEmpty() && Verification.wasAbandoned(history, all) ? List.of() : report.problems());
     }
 
     private static @Nullable String format(long timeMillis) {
@@ -90,13 +91,17 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
         return missing.isEmpty()
                 && histories.stream()
                         .allMatch(history ->
-                                history.problems().isEmpty() && history.ranges().size() == 1);
+                                history.problems().isEmpty() && history.ranges().size() <= 1);
     }
 
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (History history : histories) {
-            String verdict = history.ranges().size() > 1 ? "the log has a gap" : "no damage";
+            String verdict = switch (history.ranges().size()) {
+                case 0 -> "stopped before its first snapshot";
+                case 1 -> "no damage";
+                default -> "the log has a gap";
+            };
             lines.add(history.name() + ": " + (history.problems().isEmpty() ? verdict : "damaged or incomplete")
                     + "; history " + history.group() + "-" + history.history()
                     + (history.completeUntil() == null ? "" : ", archived until " + history.completeUntil()));

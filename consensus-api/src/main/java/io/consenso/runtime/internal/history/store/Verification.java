@@ -19,6 +19,9 @@ import java.util.TreeSet;
 public final class Verification {
     private static final int PROBLEMS_MAX = 100;
 
+    /** A history that ran for longer, and has no snapshot, has probably lost it. */
+    private static final long FIRST_UPLOAD_MILLIS_MAX = 3_600_000;
+
     private final ArchivedHistory history;
     private final Map<StoredPart, Optional<String>> damageOfParts = new HashMap<>();
     private final Set<String> damage = new TreeSet<>();
@@ -30,7 +33,12 @@ public final class Verification {
      * @param problems the first damaged or missing objects, and whether the end is lost. A gap that a snapshot has ended is
      *     none
      */
-    public record Report(List<RestorableRange> ranges, List<String> problems) {}
+    public record Report(List<RestorableRange> ranges, List<String> problems) {
+        /** Returns whether the only problem is that nothing can be restored. */
+        public boolean isEmpty() {
+            return ranges.isEmpty() && problems.size() == 1;
+        }
+    }
 
     private interface Read {
         void run() throws IOException;
@@ -43,6 +51,27 @@ public final class Verification {
     /** Reads all objects. Throws only if the store fails. */
     public static Report of(ArchivedHistory history) throws IOException {
         return new Verification(history).report();
+    }
+
+    /**
+     * Returns whether a history stopped before it had archived a state, and another one of its group went on. Nothing can
+     * repair such a history, and no restore needs it.
+     */
+    public static boolean wasAbandoned(ArchivedHistory history, List<ArchivedHistory> all) throws IOException {
+        Optional<Long> began = history.registration().map(Registration::beganMillis);
+        if (began.isEmpty() || !history.snapshots().isEmpty()) {
+            return false;
+        }
+        LogPoint last = history.lastActivity();
+        long ended = Math.max(began.get(), last.timeMillis());
+        boolean isOutlived = false;
+        for (ArchivedHistory other : all) {
+            isOutlived |= other.lastActivity().timeMillis() > ended;
+        }
+        // The first history needs no snapshot, so a log without a beginning is damage there.
+        return isOutlived
+                && ended - began.get() < FIRST_UPLOAD_MILLIS_MAX
+                && (last.index() == 0 || history.identity().historyId() != 0);
     }
 
     private Report report() throws IOException {
