@@ -76,6 +76,10 @@ public final class CommandReader {
 
     /** Returns the next command, or null at the end. */
     public @Nullable LoggedCommand next() throws IOException {
+        if (since.isIndex() && since.index() > end) {
+            // The earlier entries only tell which of the wanted commands are repetitions.
+            return null;
+        }
         while (commands.isEmpty() && index < end && timeMillis <= until.timeMillis()) {
             if (ahead != null && ahead.getIndex() == index) {
                 restore(ahead);
