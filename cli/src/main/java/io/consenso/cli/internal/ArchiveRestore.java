@@ -57,11 +57,14 @@ public final class ArchiveRestore {
         for (int number : selection.numbers().stream().toArray()) {
             ArchivedHistory history = archive.history(selection.sourceOf(number), choice, moment);
             long end = history.completeUntilMillis();
+            if (isCommonTime && end < moment.timeMillis() && moment.precedesLastChangeOf(history)) {
+                end = moment.timeMillis();
+            }
             ends.put(number, end);
             if (!isCommonTime) {
                 parts.add(new Part(number, RestorePoint.find(history, moment)));
             } else if (end >= moment.timeMillis()) {
-                parts.add(new Part(number, new RestorePoint(history, history.locate(moment))));
+                parts.add(new Part(number, new RestorePoint(history, moment.lastEntryIn(history))));
             }
         }
         if (isCommonTime) {

@@ -8,6 +8,7 @@ import io.consenso.Version;
 import io.consenso.runtime.proto.Block;
 import io.consenso.runtime.proto.ConsumerChange;
 import io.consenso.runtime.proto.EntryHeader;
+import io.consenso.runtime.proto.EntryHeaderOrBuilder;
 import io.consenso.runtime.proto.GroupVersion;
 import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.Style;
@@ -15,6 +16,7 @@ import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,18 @@ public final class EntryCodec {
                 .setStyle(style)
                 .setBase(prepared.base());
         return encode(header, prepared.blocks(), seal);
+    }
+
+    /** Returns whether an entry without commands changes what a restore gives. A seal belongs to the commands before it. */
+    public static boolean needsTime(EntryHeaderOrBuilder header) {
+        return header.hasVersion() || header.getConsumersCount() > 0;
+    }
+
+    /** Returns when the leader appended an entry, or 0 if that is unknown. Empty if the entry needs no time. */
+    public static OptionalLong appendedMillis(Bytes payload) throws MalformedFrameException {
+        EntryHeader header = Headers.parse(payload, EntryHeader.parser()).header();
+        long millis = Math.max(header.getTimeMillis(), header.getAppendedMillis());
+        return millis > 0 || needsTime(header) ? OptionalLong.of(millis) : OptionalLong.empty();
     }
 
     /** Returns how many bytes of a payload are changes of named consumers. */

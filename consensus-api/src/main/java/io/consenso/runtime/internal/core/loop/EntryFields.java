@@ -49,15 +49,17 @@ public final class EntryFields {
     }
 
     void addTo(EntryHeader.Builder header, EntryKind kind, Version group) {
+        if (kind.fields.contains(EntryKind.Field.SAME_VERSION)) {
+            header.setVersion(EntryCodec.toProto(group));
+        }
         if (kind.fields.contains(EntryKind.Field.TIME)) {
             header.setTimeMillis(stamp());
+        } else if (EntryCodec.needsTime(header)) {
+            header.setAppendedMillis(Math.max(0, time.getAsLong()));
         }
         if (kind.fields.contains(EntryKind.Field.SEED_AND_LEASE)) {
             header.setSeed(nextSeed());
             Optional.ofNullable(leases.get()).ifPresent(header::setLease);
-        }
-        if (kind.fields.contains(EntryKind.Field.SAME_VERSION)) {
-            header.setVersion(EntryCodec.toProto(group));
         }
     }
 

@@ -173,8 +173,7 @@ public final class Replayer implements Closeable {
             if (next == null || !(limit.isTime() || end.isTime())) {
                 return next != null;
             }
-            LogPoint after = point().next(next);
-            return limit.includes(after) && end.includes(after);
+            return limit.includesNext(point(), next) && end.includesNext(point(), next);
         } catch (IOException e) {
             throw new UncheckedIOException("the replay cannot go on after " + point() + ": " + e.getMessage(), e);
         }

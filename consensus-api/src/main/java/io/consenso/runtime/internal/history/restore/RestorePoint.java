@@ -23,7 +23,7 @@ public record RestorePoint(ArchivedHistory history, LogPoint last) {
 
     /** Finds the point of a moment. If the archive lacks it, throws and names the nearest one. */
     public static RestorePoint find(ArchivedHistory history, Moment moment) throws IOException {
-        RestorePoint point = new RestorePoint(history, history.locate(moment));
+        RestorePoint point = new RestorePoint(history, moment.lastEntryIn(history));
         if (point.last.index() == 0 || (moment.isTime() && point.last.timeMillis() == 0)) {
             throw point.tooEarly(moment);
         }
@@ -32,10 +32,11 @@ public record RestorePoint(ArchivedHistory history, LogPoint last) {
 
     /** Returns the error for a time before the first command. That is a mistake rather than a wish for an empty state. */
     public IOException tooEarly(Moment moment) throws IOException {
-        List<Entry> later = history.entriesAfter(last.index());
+        LogPoint empty = moment.includes(history.end()) ? history.end() : history.locate(moment);
+        List<Entry> later = history.entriesAfter(empty.index());
         return new IOException(history + " cannot be restored to " + moment
                 + ", because it had no command yet; the first moment that can be restored is "
-                + (later.isEmpty() ? last : last.next(later.get(0))));
+                + (later.isEmpty() ? empty : empty.next(later.get(0))));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
+import java.util.OptionalLong;
 
 /** The index of an entry, and the log time after it. Log time never falls. */
 public record LogPoint(long index, long timeMillis) {
@@ -24,6 +25,24 @@ public record LogPoint(long index, long timeMillis) {
             return new LogPoint(entry.index(), batch.logMillisAfter(timeMillis));
         } catch (MalformedFrameException e) {
             throw new IOException("cannot decode entry " + entry.index(), e);
+        }
+    }
+
+    /**
+     * Returns when the next entry was appended, or 0 if that is unknown. Empty if it belongs to the same moments as this point.
+     * The identity of a new group does, so that a partition without commands keeps its id.
+     */
+    OptionalLong appendedMillis(Entry next) throws IOException {
+        try {
+            return next.kind() != Entry.Kind.COMMANDS
+                            || (timeMillis == 0
+                                    && EntryCodec.decode(next.payload())
+                                            .identity()
+                                            .isPresent())
+                    ? OptionalLong.empty()
+                    : EntryCodec.appendedMillis(next.payload());
+        } catch (MalformedFrameException e) {
+            throw new IOException("cannot decode entry " + next.index(), e);
         }
     }
 

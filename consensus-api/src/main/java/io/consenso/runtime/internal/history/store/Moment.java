@@ -4,6 +4,8 @@ package io.consenso.runtime.internal.history.store;
 
 import io.consenso.ForeignText;
 import io.consenso.Quantities;
+import io.consenso.spi.Entry;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -94,7 +96,22 @@ public record Moment(long index, long timeMillis) {
         return timeMillis != Long.MAX_VALUE;
     }
 
-    /** Returns whether the state of this moment contains that entry. */
+    /** Returns the last entry that the state of this moment contains. If the archive lacks it, throws and names the nearest. */
+    public LogPoint lastEntryIn(ArchivedHistory history) throws IOException {
+        return isTime() ? TimeSearch.lastEntry(history, this) : history.locate(this);
+    }
+
+    /** Returns whether the log time of a history ends before this time, but an entry was appended after it. */
+    public boolean precedesLastChangeOf(ArchivedHistory history) throws IOException {
+        return TimeSearch.beforeLastChange(history, this).isPresent();
+    }
+
+    /** Returns whether this moment includes the entry after a point, as far as that entry alone tells. */
+    public boolean includesNext(LogPoint point, Entry next) throws IOException {
+        return includes(point.next(next)) && point.appendedMillis(next).orElse(0) <= timeMillis;
+    }
+
+    /** Returns whether neither the index nor the log time of a point is after this moment. */
     public boolean includes(LogPoint point) {
         return point.index() <= index && point.timeMillis() <= timeMillis;
     }
