@@ -19,6 +19,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,53 @@ class RestoreArchiveTest {
             assertThat(nodes.run(0, ON_A + until)).contains("-0 of group");
             nodes.found("a");
             nodes.assertValues("a");
+        }
+    }
+
+    private static void writeIdle(ArchiveStore store, int number, long id, int fromMinute, int toMinute)
+            throws IOException {
+        var writer = new Archive(store)
+                .writer(
+                        "orders." + number + "-of-2",
+                        new GroupIdentity(id, 0),
+                        fromMinute * 60_000L + number,
+                        Duration.ofDays(1));
+        writer.append(LogPoint.ZERO, List.of(new Entry(1, 1, Entry.Kind.NOOP, Bytes.EMPTY)));
+        writer.heartbeat(1, toMinute * 60_000L);
+    }
+
+    @Test
+    @Tag("slow")
+    void eachSuggestedHistoryWorksForAllPartitions(@TempDir Path directory) throws IOException {
+        try (PartitionedNodes nodes = new PartitionedNodes(directory);
+                ArchiveStore store =
+                        ArchiveStore.open(directory.resolve("archive").toString())) {
+            for (int number = 0; number < 2; number++) {
+                writeIdle(store, number, 0x10 + number, 1, 30);
+                // No time selects this one, because it runs beside the first.
+                writeIdle(store, number, 0x20 + number, 10, 20);
+                writeIdle(store, number, 0x30 + number, 40, 50);
+            }
+            Matcher advice = Pattern.compile("--history \\S+").matcher(nodes.run(1, ON_A.strip()));
+            for (int run = 1; run <= 3; run++) {
+                assertThat(advice.find()).isTrue();
+                assertThat(nodes.run(0, "restore DIR/archive --id a --data DIR/" + run + " " + advice.group()))
+                        .contains("history " + run + "0-0", "history " + run + "1-0");
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anIdlePartitionWithALongIntervalHasLostNothing(@TempDir Path directory) throws IOException {
+        try (PartitionedNodes nodes = new PartitionedNodes(directory);
+                ArchiveStore store =
+                        ArchiveStore.open(directory.resolve("archive").toString())) {
+            writeIdle(store, 0, 1, 1, 30);
+            writeIdle(store, 1, 2, 1, 24);
+            assertThat(nodes.run(0, ON_A.strip()))
+                    .contains("partitions 1 were idle")
+                    .doesNotContain("lost commands");
         }
     }
 

@@ -21,11 +21,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Restores a group, or partitions, to one moment of an archive. */
 public final class ArchiveRestore {
     /** Twice the longest pause between the heartbeats of an idle group, with the default interval. */
     private static final long IDLE_MILLIS_MAX = 120_000;
+
+    /** More than that pause with an interval of a minute. The archive does not record the interval. */
+    private static final long SLOW_IDLE_MILLIS_MAX = 900_000;
 
     private final ArchiveSelection selection;
     private final Moment moment;
@@ -33,6 +37,9 @@ public final class ArchiveRestore {
 
     /** The time up to which the archive of each selected partition is complete. */
     private final Map<Integer, Long> ends = new TreeMap<>();
+
+    /** The partitions whose archive ends with a heartbeat. */
+    private final BitSet idle = new BitSet();
 
     private record Part(int number, RestorePoint point) {}
 
@@ -55,31 +62,40 @@ public final class ArchiveRestore {
         }
         boolean isCommonTime = selection.count() > 0 && moment.isTime();
         for (int number : selection.numbers().stream().toArray()) {
-            ArchivedHistory history = archive.history(selection.sourceOf(number), choice, moment);
+            ArchivedHistory history = historyOf(number, archive, choice);
             long end = history.completeUntilMillis();
             if (isCommonTime && end < moment.timeMillis() && moment.precedesLastChangeOf(history)) {
                 end = moment.timeMillis();
             }
             ends.put(number, end);
             if (!isCommonTime) {
-                parts.add(new Part(number, RestorePoint.find(history, moment)));
+                RestorePoint point = RestorePoint.find(history, moment);
+                parts.add(new Part(number, point));
+                idle.set(number, end > point.last().timeMillis());
             } else if (end >= moment.timeMillis()) {
                 parts.add(new Part(number, new RestorePoint(history, moment.lastEntryIn(history))));
             }
         }
         if (isCommonTime) {
-            requireComplete();
+            requireComplete(choice);
             requireBegun(archive, choice);
         }
     }
 
-    private void requireComplete() throws IOException {
+    private ArchivedHistory historyOf(int number, Archive archive, Optional<String> choice) throws IOException {
+        List<String> all = IntStream.range(0, selection.count())
+                .mapToObj(selection::sourceOf)
+                .toList();
+        return archive.history(selection.sourceOf(number), choice, moment, all);
+    }
+
+    private void requireComplete(Optional<String> choice) throws IOException {
         BitSet early = endingBefore(moment.timeMillis());
         if (!early.isEmpty()) {
             throw new IOException("the archives of the partitions " + Ranges.shorten(early) + " end before " + moment
                     + "; the last moment that can be restored is " + commonEnd()
                     + ". Use that time on all nodes, or restore what these partitions have with '--only "
-                    + Ranges.format(early) + " --history " + moment + "' and no --until");
+                    + Ranges.format(early) + " --history " + choice.orElse(moment.toString()) + "' and no --until");
         }
     }
 
@@ -88,7 +104,7 @@ public final class ArchiveRestore {
         boolean hasBegun = parts.stream().anyMatch(part -> part.point.last().timeMillis() > 0);
         for (int number : selection.others().stream().toArray()) {
             if (!hasBegun) {
-                ArchivedHistory other = archive.history(selection.sourceOf(number), choice, moment);
+                ArchivedHistory other = historyOf(number, archive, choice);
                 LogPoint end = other.end();
                 hasBegun = (moment.includes(end) ? end : other.locate(moment)).timeMillis() > 0;
             }
@@ -171,13 +187,25 @@ public final class ArchiveRestore {
         if (moment.isTime() || parts.size() == 1) {
             return Optional.empty();
         }
-        BitSet lagging = endingBefore(Collections.max(ends.values()) - IDLE_MILLIS_MAX);
+        long latest = Collections.max(ends.values());
+        BitSet lagging = endingBefore(latest - IDLE_MILLIS_MAX);
+        BitSet quiet = (BitSet) lagging.clone();
+        quiet.and(idle);
+        quiet.andNot(endingBefore(latest - SLOW_IDLE_MILLIS_MAX));
+        lagging.andNot(quiet);
         return Optional.of(
                 "the partitions are not restored to one time, but each to the end of its archive."
                         + " For one time, use --until " + commonEnd()
-                        + (lagging.isEmpty()
+                        + sentence(quiet, "were idle when their archives ended, minutes before the others")
+                        + sentence(
+                                lagging,
+                                "have probably lost commands, because their archives end minutes before the others")
+                        + (quiet.isEmpty() && !lagging.intersects(idle)
                                 ? ""
-                                : ". The partitions " + Ranges.shorten(lagging)
-                                        + " have probably lost commands, because their archives end minutes before the others"));
+                                : ". For an idle partition, up to 12 times the archiveInterval is normal; more means that uploads have failed"));
+    }
+
+    private static String sentence(BitSet numbers, String text) {
+        return numbers.isEmpty() ? "" : ". The partitions " + Ranges.shorten(numbers) + " " + text;
     }
 }

@@ -215,6 +215,27 @@ class ArchiveTest extends ArchiveFixture {
     }
 
     @Test
+    void aClockThatWasAheadDoesNotHideTheRestoredHistory() throws IOException {
+        append(1, 50);
+        archive.writer("kv", RESTORED, 60_000, RETENTION).heartbeat(0, 90_000);
+        writer.append(
+                at(50),
+                List.of(new Entry(
+                        51, 1, Entry.Kind.COMMANDS, entries(900, 900).get(0).payload())));
+        assertThatThrownBy(() -> chosen(null, Moment.LATEST)).hasMessageContaining("several");
+        writer.heartbeat(51, Moment.parse("2999-01-01").timeMillis());
+        assertThatThrownBy(() -> chosen(Moment.format(95_000), Moment.LATEST)).hasMessageContaining("several");
+    }
+
+    @Test
+    void aClockThatWasBehindDoesNotHideTheRestoredHistory() throws IOException {
+        store.objects().clear();
+        archive.writer("kv", FIRST, 60_000, RETENTION);
+        archive.writer("kv", RESTORED, 10_000, RETENTION);
+        assertThatThrownBy(() -> chosen(null, Moment.LATEST)).hasMessageContaining("several");
+    }
+
+    @Test
     void aGroupThatWasFoundedAgainIsNotTheDefault() throws IOException {
         append(1, 50);
         archive.writer("kv", new GroupIdentity(5, 0), 60_000, RETENTION).heartbeat(0, 900_000);

@@ -74,6 +74,12 @@ public final class Archive {
      *     a time at which the group had the history
      */
     public ArchivedHistory history(String group, Optional<String> choice, Moment moment) throws IOException {
+        return history(group, choice, moment, List.of());
+    }
+
+    /** Returns the history of one of these partitions. If it is in doubt, the error has choices that work for all of them. */
+    public ArchivedHistory history(String group, Optional<String> choice, Moment moment, List<String> partitions)
+            throws IOException {
         List<ArchivedHistory> histories = histories(group);
         if (histories.isEmpty()) {
             List<String> groups = groups();
@@ -84,7 +90,7 @@ public final class Archive {
                             .collect(Collectors.joining(", "))
                     + (groups.size() > NAMES_SHOWN_MAX ? " and more" : ""));
         }
-        return HistoryChoice.choose(histories, choice, moment);
+        return HistoryChoice.choose(this, histories, choice, moment, partitions);
     }
 
     /**

@@ -37,6 +37,11 @@ public record Moment(long index, long timeMillis) {
         return new Moment(Long.MAX_VALUE, timeMillis);
     }
 
+    /** Returns the time of this machine. */
+    static long nowMillis() {
+        return Clock.systemUTC().millis();
+    }
+
     /** Parses with the clock and the time zone of this machine. */
     public static Moment parse(String text) {
         return parse(text, Clock.system(ZoneId.systemDefault()));
