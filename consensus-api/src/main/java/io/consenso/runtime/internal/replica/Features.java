@@ -142,7 +142,8 @@ final class Features {
                     snapshots.capture()));
             snapshots.restoreAtStart(newest);
 
-            restoredLog = new RestoredLog(loop, loop.log(), current, snapshots.demand(), effects.feed());
+            restoredLog = new RestoredLog(
+                    loop, loop.log(), current, snapshots.demand(), effects.feed(), outcomes.seals(), guard);
             bootstrap = new Bootstrap(loop, loop.log(), current, loop.executor(), restoredLog::isPending);
             clientNotices = new ClientNotices(loop);
             repairs = new Repairs<>(loop, loop.log(), current, apply, snapshots);
@@ -160,6 +161,7 @@ final class Features {
         } catch (Throwable t) {
             // The restored sessions use the memory budget, and a state in files is open.
             closeState();
+            RestoredLog.explainRefusal(stored, context.name(), t);
             throw t;
         }
     }

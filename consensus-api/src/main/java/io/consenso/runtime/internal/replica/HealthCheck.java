@@ -66,9 +66,11 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         if (fault.isPresent()) {
             found.add("halted: " + fault.get());
             ForeignText.explanation(fault.get()).ifPresent(found::add);
+            parts.features.restoredLog.advice().ifPresent(found::add);
             return new Findings(false, found);
         }
         problem().ifPresent(found::add);
+        parts.features.restoredLog.advice().ifPresent(found::add);
         if (isExplained && !found.isEmpty()) {
             addExplanations(found);
         }

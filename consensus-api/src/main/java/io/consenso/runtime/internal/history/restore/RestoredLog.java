@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.history.restore;
 
+import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -15,6 +16,8 @@ import io.consenso.runtime.internal.core.loop.IdleEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard;
+import io.consenso.runtime.internal.outcome.divergence.Seals;
 import io.consenso.runtime.internal.repair.Takeover;
 import io.consenso.runtime.internal.snapshot.SnapshotDemand;
 import io.consenso.spi.Log;
@@ -33,6 +36,12 @@ import org.slf4j.Logger;
 public final class RestoredLog extends LoopTask {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.restore.RestoredLog");
 
+    private static final String MOMENTS =
+            "A build restores the moments from the first archived snapshot after its rollout"
+                    + " until the next rollout, so the latest moment needs the build that ran last";
+
+    private final Seals seals;
+    private final DivergenceGuard guard;
     private final CurrentEngine<?> current;
     private final ReplicaLog replicaLog;
     private final SnapshotDemand snapshots;
@@ -40,6 +49,7 @@ public final class RestoredLog extends LoopTask {
     private final Holds.Hold hold;
     private final long lastIndex;
     private boolean isDropping;
+    private boolean hasAdvised;
 
     /** Creates the task. The newest snapshot must be restored. */
     public RestoredLog(
@@ -47,8 +57,12 @@ public final class RestoredLog extends LoopTask {
             ReplicaLog replicaLog,
             CurrentEngine<?> current,
             SnapshotDemand snapshots,
-            Optional<Feed> feed) {
+            Optional<Feed> feed,
+            Seals seals,
+            DivergenceGuard guard) {
         super(loop);
+        this.seals = seals;
+        this.guard = guard;
         this.current = current;
         this.replicaLog = replicaLog;
         this.snapshots = snapshots;
@@ -95,6 +109,41 @@ public final class RestoredLog extends LoopTask {
                         : "takes a snapshot of the restored state");
     }
 
+    /** Returns which moments this build can restore, if it has stopped within the restored log. Any thread. */
+    public Optional<String> advice() {
+        if (!isPending() || (loop.fault().isEmpty() && guard.problem().isEmpty())) {
+            return Optional.empty();
+        }
+        long confirmed = seals.sealedTo(loop.appliedState().appliedIndex());
+        String own = confirmed == 0
+                ? ""
+                : "this build can restore entry " + confirmed + ": move the data aside, and restore with --until "
+                        + confirmed + ". ";
+        return confirmed < lastIndex ? Optional.of(own + MOMENTS) : Optional.empty();
+    }
+
+    /** Logs which moments a build can restore, if it has refused a restored snapshot. */
+    public static void explainRefusal(StoredState state, String replica, Throwable cause) {
+        if (state.isRestored() && cause instanceof IllegalArgumentException) {
+            LOG.warn(
+                    "{}: refuses the restored snapshot. If it is from an archive, another --until may work. {}",
+                    replica,
+                    MOMENTS);
+        }
+    }
+
+    @Override
+    protected void onStop(ConsensusException.Halted reason) {
+        logAdvice();
+    }
+
+    private void logAdvice() {
+        advice().filter(text -> !hasAdvised).ifPresent(text -> {
+            hasAdvised = true;
+            LOG.warn("{}: {}", loop.context().name(), text);
+        });
+    }
+
     @Override
     protected void onStart() {
         if (isPending()) {
@@ -119,6 +168,7 @@ public final class RestoredLog extends LoopTask {
 
     @Override
     protected void beforeProposals(long nowNanos) {
+        logAdvice();
         if (!isPending() || !loop.appliedState().hasFinished(lastIndex)) {
             return;
         }

@@ -277,6 +277,16 @@ class ArchiveRestoreTest extends ReplicaTest {
     }
 
     @Test
+    void aBuildWithOtherResultsNamesTheLastMomentThatItCanRestore() {
+        options.haltOnDivergence(true);
+        prepareRestore("latest");
+        hooks(FIRST).reply = reply -> reply.toLong() < 8 ? reply : Bytes.ofUtf8("other");
+        cluster.start();
+        run(30_000);
+        assertThat(replica(FIRST).health().problem().orElseThrow()).contains("--until " + indexOf(7) + ".");
+    }
+
+    @Test
     void aNewerVersionBeginsAfterTheRestoredLog() {
         options.version(2);
         prepareRestore(indexOf(2));

@@ -53,5 +53,8 @@ class RestoreAroundRolloutTest extends ReplicaTest {
     void aTimeAfterTheRolloutHasTheNewVersion() {
         restoreWithFormerBuild(after);
         assertThat(cluster.halted().get(only)).hasMessageContaining("version 2 of the application");
+        String problem = replica(only).health().problem().orElseThrow();
+        restoreWithFormerBuild(problem.replaceAll(".*--until (\\d+).*", "$1"));
+        assertThat(propose(only, "b")).isEqualTo(2);
     }
 }
