@@ -22,7 +22,7 @@ import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
  * The parts of {@code s3://bucket/prefix?name=value}. No error repeats the text, because it may contain a secret by mistake.
  *
  * @param prefix is empty, or ends with a slash
- * @param timeout limits a request together with its retries
+ * @param timeout limits an attempt, including the immediate retries of the SDK
  */
 record S3Location(
         String bucket, String prefix, @Nullable URI endpoint, Region region, boolean isPathStyle, Duration timeout) {

@@ -8,13 +8,16 @@ import io.consenso.spi.ArchiveStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -46,6 +49,13 @@ final class S3Store implements ArchiveStore {
     /** SeaweedFS counts emptied folders towards the size of a page, and silently leaves out the keys that follow them. */
     private volatile boolean needsFullPages = true;
 
+    /** Whether a request has needed more time than a first attempt gets. */
+    private volatile boolean isSlow;
+
+    private interface Request<T> {
+        T send(S3Client s3, AwsRequestOverrideConfiguration limit);
+    }
+
     S3Store(S3Location location) {
         this.location = location;
     }
@@ -53,24 +63,28 @@ final class S3Store implements ArchiveStore {
     @Override
     public void put(String key, Bytes content) throws IOException {
         byte[] bytes = content.toArray();
-        PutObjectRequest request = PutObjectRequest.builder()
+        PutObjectRequest.Builder request = PutObjectRequest.builder()
                 .bucket(location.bucket())
                 .key(location.prefix() + key)
-                .contentMD5(Md5Utils.md5AsBase64(bytes))
-                .build();
+                .contentMD5(Md5Utils.md5AsBase64(bytes));
         RequestBody body = RequestBody.fromContentProvider(
                 () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream");
-        call("write", key, s3 -> s3.putObject(request, body));
+        call(
+                "write",
+                key,
+                (s3, limit) -> s3.putObject(request.overrideConfiguration(limit).build(), body));
     }
 
     @Override
     public Optional<Bytes> get(String key) throws IOException {
-        GetObjectRequest request = GetObjectRequest.builder()
-                .bucket(location.bucket())
-                .key(location.prefix() + key)
-                .build();
+        GetObjectRequest.Builder request =
+                GetObjectRequest.builder().bucket(location.bucket()).key(location.prefix() + key);
         return callIfExists(
-                "read", key, s3 -> Bytes.wrap(s3.getObjectAsBytes(request).asByteArrayUnsafe()));
+                "read",
+                key,
+                (s3, limit) -> Bytes.wrap(
+                        s3.getObjectAsBytes(request.overrideConfiguration(limit).build())
+                                .asByteArrayUnsafe()));
     }
 
     @Override
@@ -89,7 +103,11 @@ final class S3Store implements ArchiveStore {
         while (keys.size() < countMax) {
             int known = keys.size();
             request.maxKeys(needsFullPages ? PAGE_KEYS_MAX : Math.min(PAGE_KEYS_MAX, countMax - known));
-            ListObjectsV2Response page = call("list", prefix, s3 -> s3.listObjectsV2(request.build()));
+            ListObjectsV2Response page = call(
+                    "list",
+                    prefix,
+                    (s3, limit) -> s3.listObjectsV2(
+                            request.overrideConfiguration(limit).build()));
             needsFullPages = page.sdkHttpResponse()
                     .firstMatchingHeader("Server")
                     .orElse("")
@@ -117,32 +135,61 @@ final class S3Store implements ArchiveStore {
 
     @Override
     public void delete(String key) throws IOException {
-        DeleteObjectRequest request = DeleteObjectRequest.builder()
-                .bucket(location.bucket())
-                .key(location.prefix() + key)
-                .build();
-        callIfExists("delete", key, s3 -> s3.deleteObject(request));
+        DeleteObjectRequest.Builder request =
+                DeleteObjectRequest.builder().bucket(location.bucket()).key(location.prefix() + key);
+        callIfExists(
+                "delete",
+                key,
+                (s3, limit) ->
+                        s3.deleteObject(request.overrideConfiguration(limit).build()));
     }
 
-    private <T> Optional<T> callIfExists(String verb, String key, Function<S3Client, T> request) throws IOException {
-        return call(verb, key, s3 -> {
+    private <T> Optional<T> callIfExists(String verb, String key, Request<T> request) throws IOException {
+        return call(verb, key, (s3, limit) -> {
             try {
-                return Optional.of(request.apply(s3));
+                return Optional.of(request.send(s3, limit));
             } catch (NoSuchKeyException e) {
                 return Optional.empty();
             }
         });
     }
 
-    private <T> T call(String verb, String key, Function<S3Client, T> request) throws IOException {
+    private <T> T call(String verb, String key, Request<T> request) throws IOException {
         try {
-            return request.apply(client());
+            return send(client(), request);
         } catch (AbortedException e) {
             throw new InterruptedIOException(message(verb, key, "interrupted"));
         } catch (RuntimeException e) {
+            if (e instanceof AwsServiceException refusal && refusal.statusCode() == HttpURLConnection.HTTP_FORBIDDEN) {
+                // This type tells a restore that it need not try again.
+                IOException denied = new AccessDeniedException(null, null, message(verb, key, reason(e)));
+                denied.initCause(e);
+                throw denied;
+            }
             // The SDK also throws exceptions of the JDK, for example after it was closed.
             throw new IOException(message(verb, key, reason(e)), e);
         }
+    }
+
+    /** A short first attempt leaves a dead connection early. The second gets the whole timeout, for a slow link. */
+    private <T> T send(S3Client s3, Request<T> request) {
+        if (isSlow) {
+            return request.send(s3, limit(location.timeout()));
+        }
+        Duration first = location.timeout().dividedBy(4);
+        try {
+            return request.send(s3, limit(first));
+        } catch (ApiCallTimeoutException e) {
+            long beganNanos = System.nanoTime();
+            T answer = request.send(s3, limit(location.timeout()));
+            isSlow = System.nanoTime() - beganNanos > first.toNanos();
+            return answer;
+        }
+    }
+
+    /** The timeout of a socket limits neither a blocked write nor an answer that trickles in. */
+    private static AwsRequestOverrideConfiguration limit(Duration timeout) {
+        return AwsRequestOverrideConfiguration.builder().apiCallTimeout(timeout).build();
     }
 
     private String message(String verb, String key, String reason) {
@@ -195,8 +242,6 @@ final class S3Store implements ArchiveStore {
                     .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                    // The timeout of a socket limits neither a blocked write nor an answer that trickles in.
-                    .overrideConfiguration(calls -> calls.apiCallTimeout(location.timeout()))
                     .build();
         }
         return client;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.ForeignText;
 import io.consenso.spi.ArchiveStore;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -15,7 +16,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -114,6 +117,36 @@ class FailingServerTest {
         while (requested.getCount() > 0) {
             assertThatThrownBy(() -> store.get("a")).hasMessageEndingWith("timed out after 2 s");
         }
+    }
+
+    @Test
+    void aSilentConnectionIsReplaced() throws Exception {
+        listen("http", "12s");
+        Future<?> server = threads.submit(() -> {
+            try (Socket silent = listener.accept()) {
+                silent.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (SocketException expected) {
+                // The client resets the connection that it gives up.
+            }
+            return answer(listener.accept(), "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+        });
+        assertThat(store.get("a")).contains(Bytes.ofUtf8("ok"));
+        server.cancel(true);
+    }
+
+    @Test
+    void aSlowDownloadGetsTheWholeTimeout() throws Exception {
+        serve("http", "8s", "HTTP/1.1 200 OK\r\nContent-Length: 22\r\n\r\n");
+        assertThat(store.get("a")).contains(Bytes.wrap(new byte[22]));
+    }
+
+    @Test
+    void aDenialHasItsOwnType() throws Exception {
+        serve("http", "1m", "HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n");
+        assertThatThrownBy(() -> store.get("a"))
+                .isInstanceOf(AccessDeniedException.class)
+                .satisfies(
+                        denial -> assertThat(ForeignText.reason(denial)).matches("cannot read s3://bucket/a .*403\\)"));
     }
 
     @Test
