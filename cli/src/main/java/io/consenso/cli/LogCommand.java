@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.history.commandlog.LogSource;
 import io.consenso.runtime.internal.history.commandlog.StoredHistory;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.Moment;
+import io.consenso.runtime.internal.history.store.ReadAheadStore;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import java.io.IOException;
@@ -107,9 +108,11 @@ final class LogCommand extends ReadingCommand {
         require(
                 isArchive,
                 ForeignText.quoted(archive) + " is not an archive; name the directory of a node with --data");
-        try (ArchiveStore store = ArchiveStore.open(archive)) {
-            Archive content = new Archive(store);
-            List<String> groups = select(content.groups(), "the archive");
+        try (ArchiveStore store = ArchiveStore.open(archive);
+                ReadAheadStore reader = new ReadAheadStore(store)) {
+            List<String> groups = select(new Archive(store).groups(), "the archive");
+            // Partitions are read by turns, so each would discard what was fetched for the other.
+            Archive content = new Archive(groups.size() == 1 ? reader : store);
             lack(groups, "the archive").ifPresent(new Notices(group)::incomplete);
             List<GroupLog> logs = new ArrayList<>();
             for (String name : groups) {
