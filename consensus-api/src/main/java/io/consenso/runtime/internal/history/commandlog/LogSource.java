@@ -84,11 +84,15 @@ public abstract class LogSource {
     }
 
     private static final class Archived extends LogSource {
+        private static final String UNLISTED = "the store lists neither a snapshot nor the log of this history; "
+                + "either they are missing, or the listing is incomplete";
+
         private final Archive archive;
         private final ArchivedHistory history;
         private final boolean isNamed;
         private final long pageBytesMax;
         private @Nullable List<GroupIdentity> others;
+        private boolean wasEmpty;
 
         Archived(Archive archive, ArchivedHistory history, boolean isNamed, long pageBytesMax) {
             this.archive = archive;
@@ -111,7 +115,12 @@ public abstract class LogSource {
                 }
                 others = found;
             }
-            return LogGap.expectedEnd(history);
+            long end = LogGap.expectedEnd(history);
+            if (end == 0 && !wasEmpty) {
+                notices.incomplete(UNLISTED);
+            }
+            wasEmpty = end == 0;
+            return end;
         }
 
         @Override
@@ -127,9 +136,22 @@ public abstract class LogSource {
                 LogGap gap = LogGap.after(history, index).orElseThrow(() -> e);
                 if (gap.isDamage()) {
                     onDamage.accept(ForeignText.reason(e));
+                } else if (index == 0) {
+                    return continuingAt(lastExpired(gap, onDamage) + 1);
                 }
                 return continuingAt(gap.lastIndex() + 1);
             }
+        }
+
+        /** Some servers cut a listing short among deleted objects. No entry after the oldest snapshot has expired. */
+        private long lastExpired(LogGap gap, Consumer<String> onDamage) throws IOException {
+            List<RecordedHistory.Snapshot> snapshots = history.snapshots();
+            if (!snapshots.isEmpty()) {
+                return Math.min(gap.lastIndex(), snapshots.get(0).index());
+            } else if (gap.lastIndex() >= LogGap.expectedEnd(history)) {
+                onDamage.accept(UNLISTED);
+            }
+            return gap.lastIndex();
         }
     }
 
