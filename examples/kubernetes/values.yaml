@@ -99,6 +99,11 @@ archive:
   # How far back a restore can go, such as 30d. Empty for the default of the program, which is 7d.
   retention: ""
 
+# The service account RELEASE, which the members and a restore from the archive use.
+serviceAccount:
+  # Such as eks.amazonaws.com/role-arn, for an IAM role. Running pods do not notice a change.
+  annotations: {}
+
 # Runs a job on the volume of one member. Needs replicas=0. A forgotten action does no harm: the chart refuses it unless
 # the group is stopped, recover refuses another last entry, and restore refuses a volume with data.
 offline:

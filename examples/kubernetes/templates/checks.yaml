@@ -44,3 +44,12 @@
     {{- fail (printf "offline.action is %s, but the group has pods. Set offline.action=none, or first stop the group and wait until its pods are gone" $offline.action) }}
   {{- end }}
 {{- end }}
+{{- /* After a timeout of Helm, an upgrade would replace the job, or start pods on a volume that it still writes. */}}
+{{- if not (dig "spec" "replicas" 1 (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name)) }}
+  {{- $job := printf "%s-offline" .Release.Name }}
+  {{- with lookup "batch/v1" "Job" .Release.Namespace $job }}
+    {{- if not (or (.status).succeeded (.status).failed) }}
+      {{- fail (printf "the job %s has not finished. Follow it with 'kubectl logs -f job/%s', or give it up with 'kubectl delete job %s'" $job $job $job) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -16,6 +16,7 @@ spec: {{- include "consenso.claim" .Values.storage | nindent 2 }}
 {{- if ne $offline.action "none" }}
 # As a hook, the job does not run in a rollback, and Helm waits for it and prints its output. It is deleted afterwards,
 # because its pod would keep the claim from being deleted. Helm before 3.18 prints nothing, so there it stays for a while.
+# Helm counts its own timeout as a failure of the hook. A restore must outlast that, so only its success deletes it.
 {{- $isPrinted := include "consenso.printsHooks" . }}
 apiVersion: batch/v1
 kind: Job
@@ -26,12 +27,12 @@ metadata:
     helm.sh/hook: post-install,post-upgrade
     {{- if $isPrinted }}
     helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded{{ if not $isRestore }},hook-failed{{ end }}
     {{- else }}
     helm.sh/hook-delete-policy: before-hook-creation
     {{- end }}
 spec:
-  {{- if not $isPrinted }}
+  {{- if or $isRestore (not $isPrinted) }}
   ttlSecondsAfterFinished: 600
   {{- end }}
   backoffLimit: 0
