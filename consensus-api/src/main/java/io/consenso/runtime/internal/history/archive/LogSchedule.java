@@ -18,7 +18,7 @@ final class LogSchedule {
     private static final long CHECK_NANOS_MIN = Duration.ofSeconds(10).toNanos();
     private static final long URGENT_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** A group that has been idle for so many checks writes its heartbeat that much less often. */
+    /** A group that has not been busy for so many checks writes its heartbeat that much less often. */
     private static final int IDLE_CHECKS = 6;
 
     private final long intervalNanos;
@@ -42,7 +42,11 @@ final class LogSchedule {
     private long stalledSinceNanos = NEVER;
     private boolean standsIn;
     private long writesUntilNanos = Long.MIN_VALUE;
-    private long heartbeats;
+    private boolean hasHeartbeat;
+    private boolean wasIdle;
+
+    /** When the leader last changed, or had entries for two rounds in a row. A single command does not count. */
+    private long busyAtNanos;
 
     LogSchedule(Duration interval, long nowNanos) {
         // Multiples of a longer one could overflow.
@@ -54,7 +58,7 @@ final class LogSchedule {
     void observe(boolean leads, long commitIndex, long nowNanos) {
         if (commitIndex > committed || leads != isLeader) {
             committed = Math.max(committed, commitIndex);
-            heartbeats = 0;
+            hasHeartbeat = false;
             if (leads || isLeader) {
                 owedTo = committed;
             }
@@ -64,6 +68,7 @@ final class LogSchedule {
         }
         if (leads != isLeader) {
             isLeader = leads;
+            busyAtNanos = nowNanos;
             listAtNanos = Long.MIN_VALUE;
             stalledSinceNanos = NEVER;
             standsIn = false;
@@ -74,7 +79,8 @@ final class LogSchedule {
     long dueAt(boolean hasFullBatch, boolean isAwaited) {
         long usualNanos = isLeader ? intervalNanos : checkNanos;
         if (archived >= committed) {
-            long pause = heartbeats == 0 ? intervalNanos : checkNanos * (heartbeats > IDLE_CHECKS ? IDLE_CHECKS : 1);
+            boolean isQuiet = roundAtNanos - busyAtNanos >= checkNanos * IDLE_CHECKS;
+            long pause = hasHeartbeat ? checkNanos * (isQuiet ? IDLE_CHECKS : 1) : intervalNanos;
             return isLeader ? roundAtNanos + pause : NEVER;
         } else if (owes() && (hasFullBatch || !isLeader || archived < markIndex)) {
             return roundAtNanos;
@@ -96,7 +102,9 @@ final class LogSchedule {
         boolean lists = !isLeader || nowNanos >= listAtNanos;
         listAtNanos = lists ? nowNanos + checkNanos : listAtNanos;
         boolean isIdle = isLeader && archived >= committed;
-        heartbeats += isIdle ? 1 : 0;
+        hasHeartbeat |= isIdle;
+        busyAtNanos = isIdle || wasIdle ? busyAtNanos : nowNanos;
+        wasIdle = isIdle;
         return new LogCopier.Round(lists, isLeader || owes() ? owedTo : 0, isIdle ? groupMillis : OptionalLong.empty());
     }
 

@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a running group copies to its archive. */
 class ArchiveWriterTest extends ArchivingTest {
@@ -227,6 +229,23 @@ class ArchiveWriterTest extends ArchivingTest {
         assertComplete(leader);
         assertThat(history().completeUntilMillis() - history().end().timeMillis())
                 .isBetween(500_000L, 602_000L);
+    }
+
+    /** The manual has these figures. */
+    @ParameterizedTest
+    @CsvSource({"0, 1, 2", "1, 1, 5", "6, 1, 30", "60, 1, 78", "60, 10, 15", "60, 60, 2.5"})
+    void requestsPerMinuteDependOnTheCommandsAndTheInterval(int commands, int intervalSeconds, double requestsMax) {
+        options.archiveInterval(Duration.ofSeconds(intervalSeconds));
+        PeerId leader = startArchived();
+        long before = 0;
+        for (int second = -120; second < 240; second++) {
+            before = second == 0 ? store.calls() : before;
+            if (commands > 0 && second % (60 / commands) == 0) {
+                var unused = cluster.propose(leader, Bytes.ofUtf8("c"));
+            }
+            run(1_000);
+        }
+        assertThat((store.calls() - before) / 4.0).isBetween(0.9 * requestsMax, requestsMax);
     }
 
     @Test
