@@ -161,6 +161,10 @@ public final class Archiver extends LoopTask implements MetricSource {
         if (known == null) {
             return;
         }
+        long missingSince = known.log().missingSinceMillis();
+        if (missingSince > 0) {
+            schedule.lacks(clock.millisAtLeast().orElse(0) - missingSince, nowNanos);
+        }
         if (context.space().isLow()) {
             // Not on a worker of the archive, because all of them may hang.
             known.snapshots().replacedUpload().ifPresent(upload -> apply.lane().defer(upload::close));

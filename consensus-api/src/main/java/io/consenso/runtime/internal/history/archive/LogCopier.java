@@ -38,6 +38,7 @@ final class LogCopier {
     private LogPoint localSnapshot = LogPoint.ZERO;
     private long jumps;
     private boolean hasFailed;
+    private volatile long missingSinceMillis;
 
     /**
      * What one round does.
@@ -85,14 +86,33 @@ final class LogCopier {
             requireSameEntry(Math.min(end.index(), round.copyTo()));
         }
         if (end != null && end.index() < round.copyTo()) {
-            end = writer().append(end, read(end.index() + 1, round.copyTo()));
+            List<Entry> missing = read(end.index() + 1, round.copyTo());
+            missingSinceMillis = firstMillis(end, missing);
+            end = writer().append(end, missing);
             comparedIndex = end.index();
         }
+        missingSinceMillis = 0;
         if (end != null && end.index() == round.copyTo() && round.idleAtMillis().isPresent()) {
             writer().heartbeat(end.index(), round.idleAtMillis().getAsLong());
         }
         hasFailed = false;
         return new Result(end == null ? LogPoint.ZERO : end, jumps);
+    }
+
+    private static long firstMillis(LogPoint previous, List<Entry> entries) throws IOException {
+        LogPoint point = previous;
+        for (Entry entry : entries) {
+            point = point.next(entry);
+            if (point.timeMillis() > previous.timeMillis()) {
+                return point.timeMillis();
+            }
+        }
+        return 0;
+    }
+
+    /** Returns the log time of the first command whose upload is in progress or has failed, or 0. Any thread. */
+    long missingSinceMillis() {
+        return missingSinceMillis;
     }
 
     /** A copy of the data directories has the ids of the original, so only the entries tell the two apart. */

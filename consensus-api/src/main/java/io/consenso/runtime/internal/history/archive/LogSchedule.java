@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.history.archive;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a replica looks at the archive, and up to which entry it copies. A leader copies all that it has
@@ -131,6 +132,14 @@ final class LogSchedule {
             standsIn = true;
         }
         return hasStoodIn;
+    }
+
+    /** Records that the archive lacks an entry of this age, which may be from before the start. */
+    void lacks(long ageMillis, long nowNanos) {
+        long known = behindSinceNanos;
+        if (known != NEVER && ageMillis > 0) {
+            behindSinceNanos = Math.min(known, nowNanos - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+        }
     }
 
     /** Starts the wait for the leader anew, because it has probably met the same failure. */

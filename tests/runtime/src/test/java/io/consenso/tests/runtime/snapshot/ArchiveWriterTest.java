@@ -14,6 +14,7 @@ import io.consenso.runtime.internal.history.store.RestorableRange;
 import io.consenso.runtime.internal.history.store.Verification;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.tests.fixtures.MemoryArchiveStore.Call;
 import io.consenso.tests.fixtures.MemoryArchiveStore.Fault;
 import io.consenso.tests.runtime.fixture.PartitionedCluster;
 import java.io.IOException;
@@ -57,6 +58,23 @@ class ArchiveWriterTest extends ArchivingTest {
         PeerId leader = cluster.awaitLeader(SOON);
         assertThat(assertComplete(leader)).isZero();
         assertThat(others(old)).allMatch(peer -> advice(peer).isEmpty());
+    }
+
+    @Test
+    void theLagCountsFromTheFirstMissingCommandAfterARestart() {
+        PeerId old = startArchived();
+        run(100_000);
+        store.setFaults((call, key) -> call == Call.PUT ? Fault.FAIL : Fault.NONE);
+        propose(old, "missing");
+        run(100_000);
+        cluster.peers().forEach(cluster::crash);
+        cluster.peers().forEach(this::restart);
+        PeerId leader = cluster.awaitLeader(SOON);
+        run(5_000);
+        assertThat(metric(leader, Metric.ARCHIVE_LAG_SECONDS)).isBetween(105.0, 115.0);
+        store.setFailing(false);
+        run(10_000);
+        assertThat(metric(leader, Metric.ARCHIVE_LAG_SECONDS)).isZero();
     }
 
     @Test
