@@ -68,6 +68,9 @@ public final class Archiver extends LoopTask implements MetricSource {
     private long trustedAfter;
     private int version;
     private long raisedAt;
+    private long replayableFrom;
+    private long differences;
+    private long plannedFor;
     private long snapshotAtNanos = NEVER;
     private volatile long stoppedAtNanos = NEVER;
     private volatile boolean isFlushed;
@@ -96,6 +99,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         host = context.node().host();
         batchBytes = LogCopier.batchBytes(context);
         floorAtStart = loop.tail().floor().index();
+        replayableFrom = localSnapshotIndex();
         schedule = new LogSchedule(context.options().archiveInterval(), host.nanoTime());
         health = new ArchiveHealth(context);
         snapshots.compaction().archived(0);
@@ -150,6 +154,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         // That a fetched state agrees with the peers says nothing about the one that it has replaced.
         long replacedTo = stored.copiedAt() - 1;
         trustedAfter = Math.max(trustedAfter, differs ? progress.commitIndex() : replacedTo);
+        updateReplayable(progress);
         if (inEffect.get().application() > version) {
             version = inEffect.get().application();
             raisedAt = apply.appliedIndex();
@@ -175,10 +180,38 @@ public final class Archiver extends LoopTask implements MetricSource {
             logBytesAtRound = logBytes;
             logJob.run(() -> isClosed ? before : known.log().run(round), result -> onRound(known, result));
         }
-        if (nowNanos >= snapshotJob.beginsAt(snapshotAtNanos)) {
-            SnapshotCopier.Facts facts = facts();
-            snapshotJob.run(() -> known.snapshots().step(facts), this::onSnapshotStep);
+        if (loop.isLeader() && !schedule.owes() && newestOfInterest() > plannedFor) {
+            // The next round of an idle group can be a minute away.
+            planSnapshot(known, nowNanos);
         }
+        if (nowNanos >= snapshotJob.beginsAt(snapshotAtNanos)) {
+            SnapshotCopier.Facts facts = facts(known);
+            snapshotJob.run(() -> known.snapshots().step(facts), next -> onSnapshotStep(facts, next));
+        }
+    }
+
+    /**
+     * Any start may be that of another build. So this one is known to replay only the entries that it has applied
+     * itself, with the outcomes that the log has sealed.
+     */
+    private void updateReplayable(Progress progress) {
+        replayableFrom = Math.max(replayableFrom, stored.copiedAt());
+        long found = digests.outcomes().seals().differences();
+        if (found > differences) {
+            differences = found;
+            replayableFrom = Math.max(replayableFrom, progress.commitIndex());
+        }
+    }
+
+    /** A state machine that has never taken a snapshot may have only a stub. Other outcomes in a rollout need a real one. */
+    private boolean mayTakeSnapshot() {
+        boolean hasOtherOutcomes = differences > 0 && acceptsDifferences();
+        return snapshots.store().latest().isPresent()
+                || (hasOtherOutcomes && !context.implied().postponesSnapshots());
+    }
+
+    private boolean acceptsDifferences() {
+        return !context.options().haltOnDivergence().orElse(true);
     }
 
     private void begin(ArchiveTarget target) {
@@ -205,12 +238,19 @@ public final class Archiver extends LoopTask implements MetricSource {
         return isSettled && now.isPresent() ? OptionalLong.of(now.getAsLong() - 1) : OptionalLong.empty();
     }
 
-    private SnapshotCopier.Facts facts() {
+    private SnapshotCopier.Facts facts(Copiers known) {
         // An archive that is ahead of its leader has another writer.
         boolean isOvertaken =
                 loop.isLeader() && copied.end().index() > loop.progress().commitIndex();
         boolean isWriter = schedule.isWriter(host.nanoTime()) && !isOvertaken;
-        return new SnapshotCopier.Facts(copied, logBytes, raisedAt, trustedAfter, digests.confirmedIndex(), isWriter);
+        long needed = mayTakeSnapshot() ? replayableFrom : 0;
+        // Such a leader goes on even if it is outvoted, and no other state fits the seals that it writes.
+        boolean prevails =
+                acceptsDifferences() && loop.isLeader() && known.snapshots().lacks(needed);
+        long trusted =
+                prevails ? Math.max(stored.copiedAt() - 1, context.identity().backupIndex()) : trustedAfter;
+        return new SnapshotCopier.Facts(
+                copied, logBytes, raisedAt, needed, trusted, digests.confirmedIndex(), isWriter);
     }
 
     private void onRound(Copiers known, LogCopier.Result result) {
@@ -227,17 +267,29 @@ public final class Archiver extends LoopTask implements MetricSource {
         if (!schedule.isWriter(now)) {
             context.problems().clear(HealthProblems.Kind.ARCHIVE_GROWS);
         }
-        if (snapshotAtNanos == NEVER && known.snapshots().isDue(facts())) {
-            snapshotAtNanos = now;
+        planSnapshot(known, now);
+    }
+
+    private void planSnapshot(Copiers known, long nowNanos) {
+        plannedFor = newestOfInterest();
+        if (snapshotAtNanos == NEVER && known.snapshots().isDue(facts(known))) {
+            snapshotAtNanos = nowNanos;
         }
     }
 
-    private void onSnapshotStep(SnapshotCopier.Next next) {
+    private long newestOfInterest() {
+        return Math.max(replayableFrom, localSnapshotIndex());
+    }
+
+    private long localSnapshotIndex() {
+        return snapshots.store().latest().map(local -> local.meta().index()).orElse(0L);
+    }
+
+    private void onSnapshotStep(SnapshotCopier.Facts facts, SnapshotCopier.Next next) {
         long now = host.nanoTime();
-        // A state machine that has never taken a snapshot may rely on its log, and have only a stub.
         if (next == SnapshotCopier.Next.AFTER_LOCAL_SNAPSHOT
-                && snapshots.store().latest().isPresent()
-                && apply.appliedIndex() > trustedAfter) {
+                && mayTakeSnapshot()
+                && apply.appliedIndex() > facts.trustedAfter()) {
             snapshots.demand().take();
         }
         snapshotAtNanos = switch (next) {

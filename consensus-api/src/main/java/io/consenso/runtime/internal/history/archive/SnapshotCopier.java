@@ -56,6 +56,7 @@ final class SnapshotCopier {
      *
      * @param logBytes how much the local log has grown since the start
      * @param raisedAt about the entry at which the application version last rose, or 0
+     * @param replayableFrom the running build may be unable to restore from a snapshot before this entry
      * @param trustedAfter no local snapshot up to this entry may be archived
      * @param confirmedTo a local snapshot after this entry waits for a peer to agree
      */
@@ -63,6 +64,7 @@ final class SnapshotCopier {
             LogCopier.Result log,
             long logBytes,
             long raisedAt,
+            long replayableFrom,
             long trustedAfter,
             long confirmedTo,
             boolean isWriter) {}
@@ -95,7 +97,18 @@ final class SnapshotCopier {
     boolean isDue(Facts facts) {
         return facts.isWriter()
                 && facts.log().end().index() > 0
-                && (facts.log().jumps() != checkedJumps || pays(facts));
+                && (facts.log().jumps() != checkedJumps || isOutdated(facts) || pays(facts));
+    }
+
+    /** Returns whether no archived snapshot is known to contain this entry. Any thread. */
+    boolean lacks(long index) {
+        return newest.index() < index;
+    }
+
+    /** Returns whether the running build may need a newer snapshot. While its state is in dispute, it can give none. */
+    private boolean isOutdated(Facts facts) {
+        return lacks(facts.replayableFrom())
+                && facts.trustedAfter() < facts.log().end().index();
     }
 
     /** Returns whether the end of the archived log cannot be restored. Any worker. */
@@ -177,10 +190,12 @@ final class SnapshotCopier {
         boolean hasGap = restorable.index() < end;
         health.checked(restorable, hasGap);
         checkedJumps = hasGap ? UNCHECKED : facts.log().jumps();
-        if (!hasGap) {
+        long local = candidate(facts).map(stored -> stored.meta().index()).orElse(0L);
+        if (!hasGap && isOutdated(facts)) {
+            return local >= facts.replayableFrom() ? begin(facts) : Next.AFTER_LOCAL_SNAPSHOT;
+        } else if (!hasGap) {
             return pays(facts) ? begin(facts) : Next.AT_ONCE;
         }
-        long local = candidate(facts).map(stored -> stored.meta().index()).orElse(0L);
         boolean endsGap =
                 local > 0 && coverage.endFrom(local).map(LogPoint::index).orElse(local) >= end;
         return endsGap ? begin(facts) : Next.AFTER_LOCAL_SNAPSHOT;
@@ -212,8 +227,8 @@ final class SnapshotCopier {
                 || (isAlone && (!facts.isWriter() || mayHideGap))) {
             release();
             return step(facts);
-        } else if (isUnconfirmed && !(isAlone && health.needsSnapshot())) {
-            // Without a gap, the log gives the same moments. With one, the only state is better than none.
+        } else if (isUnconfirmed && !(isAlone && (health.needsSnapshot() || isOutdated(facts)))) {
+            // The log usually gives the same moments. If it may not, the only state is better than none.
             return Next.AFTER_PAUSE;
         } else if (index > facts.log().end().index()) {
             // Readers would take the entries that are still on their way for a gap.

@@ -60,6 +60,8 @@ public final class Seals {
     /** The last entry that a warning has named as replayed without a seal. */
     private long warnedTo;
 
+    private volatile long differences;
+
     /** @param mismatchChanged called on the apply lane, without a lock */
     Seals(ReplicaContext context, AppliedState apply, DivergenceGuard guard, Replay replay, Runnable mismatchChanged) {
         this.context = context;
@@ -151,12 +153,21 @@ public final class Seals {
     }
 
     /** Compares a seal with the own outcomes. Repeating it changes nothing. Apply lane. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the apply lane writes
     void check(Bytes seal) throws MalformedFrameException {
         Mismatch before = guard.mismatch();
         compare(new SealReader(seal), Long.MAX_VALUE);
+        if (before != null && guard.mismatch() == null) {
+            differences++;
+        }
         if (!Objects.equals(before, guard.mismatch())) {
             mismatchChanged.run();
         }
+    }
+
+    /** Returns how many seals since the start have ended a mismatch. A leader that goes on writes such a seal. */
+    public long differences() {
+        return differences;
     }
 
     /** Compares the applied entries with a seal that an offline replay will never apply. Apply lane. */

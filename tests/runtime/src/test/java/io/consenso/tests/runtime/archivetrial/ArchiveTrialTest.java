@@ -6,16 +6,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.EngineTest;
+import java.io.IOException;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link ArchiveTrial}. The properties {@code consenso.seed} and {@code consenso.seeds} select other seeds. */
+/** Runs {@link ArchiveTrial} and {@link RolloutTrial}. The properties {@code consenso.seed} and {@code consenso.seeds} select other seeds. */
 @Tag("process")
 class ArchiveTrialTest extends EngineTest {
     /** So many seeds have every case, wherever they begin. The first three have them too. */
     private static final int SEEDS_FOR_ALL_CASES = 10;
+
+    @Test
+    void eachBuildRestoresItsMomentsAfterARollout() {
+        long first = Long.getLong("consenso.seed", 1);
+        int seeds = Integer.getInteger("consenso.seeds", Long.getLong("consenso.seed") == null ? Seeds.share(60) : 1);
+        for (long seed = first; seed < first + seeds; seed++) {
+            var setting = new Setting(seed, new Chronicle(), new SplittableRandom(seed), new TreeMap<>());
+            try {
+                RolloutTrial.run(setting, protocol);
+            } catch (IOException | RuntimeException | AssertionError e) {
+                throw new AssertionError(protocol + " with -Dconsenso.seed=" + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
 
     @Test
     void eachRestoredMomentHasTheStateThatTheGroupHadThen() {

@@ -95,8 +95,10 @@ class ArchiveFaultsTest extends ArchivingTest {
         PeerId leader = startArchived();
         hooks(leader).reply = reply -> Bytes.ofLong(-1);
         writeAndCompact(leader);
+        long taken = log(leader).lastIndex();
         run(10_000);
-        assertThat(history().snapshots()).hasSize(1);
+        // The next leader differs from the seals, so it adds one of its own.
+        assertThat(history().snapshots()).hasSizeBetween(1, 2).anyMatch(each -> each.index() <= taken);
     }
 
     @Test
