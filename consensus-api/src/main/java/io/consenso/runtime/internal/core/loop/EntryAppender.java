@@ -16,8 +16,8 @@ public interface EntryAppender {
      */
     void append(EntryKind kind, EntryHeader.Builder fields);
 
-    /** Appends an entry that has only this seal. */
-    void appendSeal(EntryKind kind, Bytes seal);
+    /** Appends an entry that has only this seal. One that overrules another gets a time, so a restore can stop before it. */
+    void appendSeal(EntryKind kind, Bytes seal, boolean overrules);
 
     /** Appends an entry without fields of its own, if that is allowed. */
     default boolean tryAppend(EntryKind kind) {

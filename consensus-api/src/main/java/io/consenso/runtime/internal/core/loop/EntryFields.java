@@ -55,12 +55,16 @@ public final class EntryFields {
         if (kind.fields.contains(EntryKind.Field.TIME)) {
             header.setTimeMillis(stamp());
         } else if (EntryCodec.needsTime(header)) {
-            header.setAppendedMillis(Math.max(0, time.getAsLong()));
+            header.setAppendedMillis(appendedMillis());
         }
         if (kind.fields.contains(EntryKind.Field.SEED_AND_LEASE)) {
             header.setSeed(nextSeed());
             Optional.ofNullable(leases.get()).ifPresent(header::setLease);
         }
+    }
+
+    long appendedMillis() {
+        return Math.max(0, time.getAsLong());
     }
 
     Bytes nextSeal() {

@@ -294,8 +294,8 @@ public final class ProposalBatcher implements EntryAppender {
     }
 
     @Override
-    public void appendSeal(EntryKind kind, Bytes seal) {
-        append(kind, EntryHeader.newBuilder(), seal);
+    public void appendSeal(EntryKind kind, Bytes seal, boolean overrules) {
+        append(kind, EntryHeader.newBuilder().setAppendedMillis(overrules ? fields.appendedMillis() : 0), seal);
     }
 
     @Override

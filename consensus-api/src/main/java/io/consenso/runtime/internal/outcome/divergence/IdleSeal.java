@@ -64,7 +64,7 @@ public final class IdleSeal extends LoopTask {
     private boolean proposeRest() {
         Bytes seal = seals.takeRest(apply.appliedIndex(), isAwaited);
         if (!seal.isEmpty()) {
-            entries.appendSeal(kind, seal);
+            entries.appendSeal(kind, seal, seals.hasMismatch());
         }
         return !seal.isEmpty();
     }

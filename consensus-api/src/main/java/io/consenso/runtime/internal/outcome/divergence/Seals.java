@@ -165,6 +165,10 @@ public final class Seals {
         }
     }
 
+    boolean hasMismatch() {
+        return guard.mismatch() != null;
+    }
+
     /** Returns how many seals since the start have ended a mismatch. A leader that goes on writes such a seal. */
     public long differences() {
         return differences;

@@ -86,6 +86,7 @@ final class RolloutTrial {
     }
 
     private void check(Rollout rollout) throws IOException {
+        course.clear();
         course.add(rollout.name());
         boolean needsTolerance = rollout == Rollout.TOLERANT_VERSION || rollout == Rollout.TOLERANT_FIX;
         if (isTolerant != needsTolerance) {
@@ -172,8 +173,11 @@ final class RolloutTrial {
             restored.start();
             own.runUntil(
                     () -> restored.leader().isPresent() || !restored.halted().isEmpty(), SOON);
-            String what = "the restore of " + until + " (entry " + index + ") by " + by + " after " + course + ", with "
-                    + archive.copy().keys("/snapshots/");
+            String what = "the restore of " + until + " (entry " + index + ") by " + by + " after " + course
+                    + ", with the snapshots "
+                    + archive.copy().keys("/snapshots/").stream()
+                            .map(key -> key.replaceAll(".*/0*|-\\d+-\\w+$", ""))
+                            .toList();
             assertThat(restored.halted()).as(what).isEmpty();
             assertThat(restored.leader()).as(what).isPresent();
             assertThat(sum(restored)).as(what).isEqualTo(expected);
