@@ -13,6 +13,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.clock.GroupClock;
 import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.history.store.LogPoint;
@@ -71,6 +72,10 @@ public final class Archiver extends LoopTask implements MetricSource {
     private long replayableFrom;
     private long differences;
     private long plannedFor;
+
+    /** The entry after which this leader archives its own state, because members differ; or 0. */
+    private long markIndex;
+
     private long snapshotAtNanos = NEVER;
     private volatile long stoppedAtNanos = NEVER;
     private volatile boolean isFlushed;
@@ -140,6 +145,18 @@ public final class Archiver extends LoopTask implements MetricSource {
                 logBytes - logBytesAtRound >= batchBytes, snapshots.compaction().waitsForArchive()));
     }
 
+    /** The newest archived snapshot may have the state of another member. Only one at a later entry replaces it. */
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        if (markIndex == 0
+                && loop.isLeader()
+                && acceptsDifferences()
+                && !digests.known().isEmpty()
+                && loop.entries().tryAppend(EntryKind.EMPTY)) {
+            markIndex = loop.tail().lastIndex() + 1;
+        }
+    }
+
     @Override
     protected void beforeMessages(Ready<?> ready, long nowNanos) {
         logBytes += Entry.sizeOf(ready.persist().entries());
@@ -158,6 +175,8 @@ public final class Archiver extends LoopTask implements MetricSource {
         if (inEffect.get().application() > version) {
             version = inEffect.get().application();
             raisedAt = apply.appliedIndex();
+            // The members may have converged on another state than the archived one.
+            replayableFrom = Math.max(replayableFrom, acceptsDifferences() ? raisedAt : 0);
         }
         if (copiers == null) {
             ArchiveTarget.of(loop, stored, shared.store, clock).ifPresent(this::begin);
@@ -196,6 +215,10 @@ public final class Archiver extends LoopTask implements MetricSource {
      */
     private void updateReplayable(Progress progress) {
         replayableFrom = Math.max(replayableFrom, stored.copiedAt());
+        markIndex = loop.isLeader() ? markIndex : 0;
+        if (markIndex <= progress.commitIndex()) {
+            replayableFrom = Math.max(replayableFrom, markIndex);
+        }
         long found = digests.outcomes().seals().differences();
         if (found > differences) {
             differences = found;
