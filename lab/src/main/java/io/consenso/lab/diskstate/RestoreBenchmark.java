@@ -40,7 +40,8 @@ import picocli.CommandLine.Option;
 public final class RestoreBenchmark implements Callable<Integer> {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private static final int COMMANDS = 7 * 3600;
+    /** Ends a minute before the seventh hourly snapshot, which would leave no log to fetch. */
+    private static final int COMMANDS = 7 * 3600 - 60;
 
     @Option(names = "--partitions", description = "64 by default; 0 leaves out this case.")
     private int partitions = 64;
