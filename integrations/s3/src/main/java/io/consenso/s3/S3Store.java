@@ -26,6 +26,7 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -159,6 +160,10 @@ final class S3Store implements ArchiveStore {
             return send(client(), request);
         } catch (AbortedException e) {
             throw new InterruptedIOException(message(verb, key, "interrupted"));
+        } catch (LinkageError e) {
+            String advice = "the AWS SDK of this application is too old or incomplete; import "
+                    + "software.amazon.awssdk:bom 2.30 or newer before your other BOMs";
+            throw new IOException(message(verb, key, advice + " (" + e + ")"), e);
         } catch (RuntimeException e) {
             if (e instanceof AwsServiceException refusal && refusal.statusCode() == HttpURLConnection.HTTP_FORBIDDEN) {
                 // This type tells a restore that it need not try again.
@@ -233,18 +238,26 @@ final class S3Store implements ArchiveStore {
             throw new IllegalStateException("the store is closed");
         }
         if (client == null) {
-            client = S3Client.builder()
+            S3ClientBuilder builder = S3Client.builder()
                     .httpClientBuilder(Apache5HttpClient.builder().expectContinueEnabled(false))
                     .region(location.region())
                     .endpointOverride(location.endpoint())
                     .forcePathStyle(location.isPathStyle())
                     // Many compatible servers know neither chunks nor the newer checksums, but check Content-MD5.
-                    .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-                    .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                    .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                    .build();
+                    .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
+            client = withoutNewerChecksums(builder).build();
         }
         return client;
+    }
+
+    private static S3ClientBuilder withoutNewerChecksums(S3ClientBuilder builder) {
+        try {
+            return builder.requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                    .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+        } catch (NoClassDefFoundError e) {
+            // An SDK before 2.30 lacks these settings, and does not send such checksums by itself.
+            return builder;
+        }
     }
 
     @Override

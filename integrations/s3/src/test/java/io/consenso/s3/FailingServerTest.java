@@ -17,6 +17,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -109,6 +111,49 @@ class FailingServerTest {
         store.close();
         upload.get();
         assertThatThrownBy(() -> store.get("a")).hasMessageEndingWith("the store is closed");
+    }
+
+    @Test
+    void anSdkWithoutTheNewerChecksumsWorks() throws Exception {
+        serve("http", "1m", "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nx");
+        try (URLClassLoader sdk = moduleWithout("RequestChecksumCalculation");
+                ArchiveStore old = openWith(sdk)) {
+            assertThat(old.get("a")).contains(Bytes.ofUtf8("x"));
+        }
+    }
+
+    @Test
+    void anUnusableSdkIsNamedButLetsTheReplicaStart() throws Exception {
+        serve("http", "1m", "");
+        try (URLClassLoader sdk = moduleWithout("Apache5HttpClient");
+                ArchiveStore old = openWith(sdk)) {
+            assertThatThrownBy(() -> old.get("a"))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("AWS SDK");
+        }
+    }
+
+    private URLClassLoader moduleWithout(String type) {
+        URL[] module = {
+            S3ArchiveProvider.class.getProtectionDomain().getCodeSource().getLocation()
+        };
+        return new URLClassLoader(module, getClass().getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                if (name.endsWith("." + type)) {
+                    throw new ClassNotFoundException(name);
+                }
+                return name.startsWith("io.consenso.s3.") ? findClass(name) : super.loadClass(name, resolve);
+            }
+        };
+    }
+
+    private ArchiveStore openWith(ClassLoader module) throws ReflectiveOperationException {
+        return module.loadClass(S3ArchiveProvider.class.getName())
+                .asSubclass(ArchiveStore.Provider.class)
+                .getConstructor()
+                .newInstance()
+                .open("s3://bucket?region=us-east-1&endpoint=http://127.0.0.1:" + listener.getLocalPort());
     }
 
     @Test
