@@ -116,6 +116,14 @@ public record Moment(long index, long timeMillis) {
         return includes(point.next(next)) && point.appendedMillis(next).orElse(0) <= timeMillis;
     }
 
+    /** Returns whether this moment includes a snapshot. An archive can show that one with an earlier log time is too late. */
+    public boolean includesSnapshot(RecordedHistory history, LogPoint snapshot) throws IOException {
+        return includes(snapshot)
+                && !(isTime()
+                        && history instanceof ArchivedHistory archived
+                        && TimeSearch.isTooLate(archived, this, snapshot));
+    }
+
     /** Returns whether neither the index nor the log time of a point is after this moment. */
     public boolean includes(LogPoint point) {
         return point.index() <= index && point.timeMillis() <= timeMillis;

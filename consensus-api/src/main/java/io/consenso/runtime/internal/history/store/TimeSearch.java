@@ -28,6 +28,9 @@ final class TimeSearch {
     private LogPoint included;
     private boolean hasPassed;
 
+    /** Whether the result rests on a snapshot that may have been taken after the moment. */
+    private boolean isUnproven;
+
     private TimeSearch(ArchivedHistory history, Moment moment, LogPoint limit) throws IOException {
         this.history = history;
         this.moment = moment;
@@ -52,7 +55,7 @@ final class TimeSearch {
         LogPoint heartbeat = history.heartbeat();
         return heartbeat.index() == limit.index() && moment.includes(heartbeat)
                 ? limit
-                : new TimeSearch(history, moment, limit).run();
+                : new TimeSearch(history, moment, limit).runAndWarn();
     }
 
     /** A group that stops during a migration leaves no heartbeat, but the migration shows that no command is missing. */
@@ -62,31 +65,47 @@ final class TimeSearch {
             return Optional.empty();
         }
         TimeSearch search = new TimeSearch(history, moment, end);
-        return Optional.of(search.run()).filter(found -> search.hasPassed);
+        return Optional.of(search.runAndWarn()).filter(found -> search.hasPassed);
+    }
+
+    /** Returns whether a snapshot is known to have a change after the moment, and the archive has an earlier state. */
+    static boolean isTooLate(ArchivedHistory history, Moment moment, LogPoint snapshot) throws IOException {
+        TimeSearch search = new TimeSearch(history, moment, snapshot);
+        return search.run().index() < snapshot.index() && search.hasPassed;
+    }
+
+    private LogPoint runAndWarn() throws IOException {
+        LogPoint found = run();
+        if (isUnproven) {
+            LOG.warn(
+                    "{} lacks the log before {}, which has no command after {}, but may have a later version",
+                    history,
+                    found,
+                    moment);
+        }
+        return found;
     }
 
     private LogPoint run() throws IOException {
         while (!isDone()) {
             List<Entry> entries = readable();
             if (entries.isEmpty()) {
-                advance(snapshotAfter(read).orElse(limit), false);
+                Optional<LogPoint> snapshot = snapshotAfter(read);
+                advance(snapshot.orElse(limit), false);
+                isUnproven |= snapshot.equals(Optional.of(included));
             }
             for (int i = 0; i < entries.size() && !isDone(); i++) {
                 OptionalLong appended = read.appendedMillis(entries.get(i));
                 boolean isLater = appended.orElse(0) > moment.timeMillis();
                 hasPassed = isLater && read.timeMillis() == limit.timeMillis();
-                advance(
-                        read.next(entries.get(i)),
-                        appended.isEmpty() ? included.equals(read) : appended.getAsLong() > 0 && !isLater);
+                boolean isEarlyEnough = appended.orElse(0) > 0 && !isLater;
+                isUnproven &= !isEarlyEnough;
+                advance(read.next(entries.get(i)), appended.isEmpty() ? included.equals(read) : isEarlyEnough);
             }
         }
         Optional<LogPoint> later = snapshotAfter(included);
         if (later.isPresent() && !history.lastListed(included).equals(Optional.of(included))) {
-            LOG.warn(
-                    "{} lacks the state before {}, which has no command after {}, but may have a later version",
-                    history,
-                    later.get(),
-                    moment);
+            isUnproven = true;
             return later.get();
         }
         return included;
