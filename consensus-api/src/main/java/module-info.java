@@ -46,6 +46,7 @@ module io.consenso.api {
             io.consenso.spring.boot;
     exports io.consenso.internal.calls to
             io.consenso.coordination,
+            io.consenso.micrometer,
             io.consenso.partitions,
             io.consenso.shedlock;
     exports io.consenso.internal.codec to

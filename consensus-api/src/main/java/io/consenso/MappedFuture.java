@@ -5,6 +5,7 @@ package io.consenso;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +25,24 @@ public final class MappedFuture {
      */
     public static <A, B> CompletableFuture<B> of(
             CompletableFuture<A> request, Function<? super A, ? extends B> convert) {
+        return of(request, convert, failure -> {});
+    }
+
+    /** Also passes the failure of the request, or null, to an action that runs before all callbacks and must not throw. */
+    public static <A, B> CompletableFuture<B> of(
+            CompletableFuture<A> request,
+            Function<? super A, ? extends B> convert,
+            Consumer<@Nullable Throwable> first) {
         Converted<B> converted = new Converted<>();
         RequestFuture.whenDone(request, (value, failure) -> {
             if (failure != null) {
                 boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
-                converted.completeExceptionally(isWrapped ? failure.getCause() : failure);
+                Throwable cause = isWrapped ? failure.getCause() : failure;
+                first.accept(cause);
+                converted.completeExceptionally(cause);
                 return;
             }
+            first.accept(null);
             try {
                 converted.complete(convert.apply(value));
             } catch (Throwable t) {

@@ -17,6 +17,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.Version;
+import io.consenso.internal.calls.CallTracing;
 import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.internal.calls.ClientBudget;
 import io.consenso.internal.calls.LibraryCalls;
@@ -88,6 +89,7 @@ public final class Client implements GroupCalls, AutoCloseable {
     private final long timeoutNanos;
     private final FeedCalls feed;
     private final Subscriptions subscriptions;
+    private final CallTracing tracing;
     private volatile boolean isClosed;
 
     // Lane only.
@@ -98,11 +100,16 @@ public final class Client implements GroupCalls, AutoCloseable {
     private boolean isTicking;
     private long invalidFrames;
 
+    static {
+        CallTracing.findWith(Client.class, client -> client.tracing);
+    }
+
     private Client(Transport transport, String group, ClientOptions options, Host host) {
         this.transport = transport;
         this.group = group;
         this.options = options;
         this.host = host;
+        tracing = new CallTracing(group);
         timeoutNanos = nanosOf(options.requestTimeout());
         lane = host.lightLane(group + "-client");
         callbacks = new Callbacks("client of " + group, host, List.of(), CallbackExecutor.Policy.ORDER_UNTIL_DEADLINE);
@@ -193,6 +200,12 @@ public final class Client implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
+        return tracing.isOn()
+                ? tracing.command(() -> submitCommand(command, version))
+                : submitCommand(command, version);
+    }
+
+    private CompletableFuture<Bytes> submitCommand(Bytes command, int version) {
         Surroundings.requireStack();
         Request<Bytes> request =
                 commands.request(command, version, host.nanoTime() + WaitedTime.remainingOf(timeoutNanos));
@@ -215,6 +228,10 @@ public final class Client implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+        return tracing.isOn() ? tracing.query(() -> submitQuery(query, mode)) : submitQuery(query, mode);
+    }
+
+    private CompletableFuture<Bytes> submitQuery(Bytes query, ReadMode mode) {
         Surroundings.requireStack();
         ClientQuery.Builder request = ClientQuery.newBuilder()
                 .setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()))

@@ -198,7 +198,7 @@ public final class NodeAccess {
 
     /** Wakes the group by a read that the state machine does not see. The future completes when that has ended. */
     public static CompletableFuture<Bytes> wake(Replica replica) {
-        return replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE);
+        return replica.submitQuery(Reads.BARRIER, ReadMode.LINEARIZABLE);
     }
 
     /** Passes a frame of a client in this process to the replica of the group, if there is one. Never blocks. */

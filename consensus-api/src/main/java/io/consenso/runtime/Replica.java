@@ -29,6 +29,7 @@ import io.consenso.Status;
 import io.consenso.ViewableState;
 import io.consenso.WaitingTimer;
 import io.consenso.engine.EngineFactory;
+import io.consenso.internal.calls.CallTracing;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Host;
@@ -80,16 +81,19 @@ public final class Replica implements GroupCalls, AutoCloseable {
     private final Node node;
     private final String group;
     private final RunningReplica running;
+    private final CallTracing tracing;
     private volatile boolean awaitsFounding;
 
     static {
         ReplicaFigures.findWith(replica -> ((Replica) replica).running.figures());
+        CallTracing.findWith(Replica.class, replica -> replica.tracing);
     }
 
     Replica(Node node, String group, RunningReplica running) {
         this.node = node;
         this.group = group;
         this.running = running;
+        tracing = new CallTracing(group);
     }
 
     /**
@@ -116,7 +120,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command) {
-        return running.propose(command);
+        return tracing.isOn() ? tracing.command(() -> running.propose(command)) : running.propose(command);
     }
 
     /**
@@ -126,9 +130,15 @@ public final class Replica implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
+        return tracing.isOn()
+                ? tracing.command(() -> submitCommand(command, version))
+                : submitCommand(command, version);
+    }
+
+    private CompletableFuture<Bytes> submitCommand(Bytes command, int version) {
         int common = running.version().application();
         return version <= common
-                ? propose(command)
+                ? running.propose(command)
                 : CompletableFuture.failedFuture(new ConsensusException.NotSupported("the command needs version "
                         + version + " on all members, but the group has version " + common));
     }
@@ -143,6 +153,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+        return tracing.isOn() ? tracing.query(() -> submitQuery(query, mode)) : submitQuery(query, mode);
+    }
+
+    /** Submits a query without tracing it. */
+    CompletableFuture<Bytes> submitQuery(Bytes query, ReadMode mode) {
         return running.query(query, mode, null);
     }
 
@@ -163,7 +178,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
             Class<V> type, ReadMode mode, Function<? super V, ? extends T> function) {
         Objects.requireNonNull(type);
         Objects.requireNonNull(function);
-        return running.read(mode, view -> function.apply(view.feature(type).orElseGet(() -> type.cast(view))));
+        Function<StateView, T> read = view -> function.apply(view.feature(type).orElseGet(() -> type.cast(view)));
+        return tracing.isOn() ? tracing.query(() -> running.read(mode, read)) : running.read(mode, read);
     }
 
     /**

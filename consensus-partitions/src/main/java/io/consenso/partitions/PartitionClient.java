@@ -9,6 +9,7 @@ import io.consenso.MappedFuture;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.internal.calls.CallTracing;
 import io.consenso.partitions.internal.base.Channel;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.route.OwnReplicas;
@@ -41,6 +42,10 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
     private final Channel channel;
     private final Router router;
     private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    static {
+        CallTracing.findWith(PartitionClient.class, client -> client.router.tracing());
+    }
 
     private PartitionClient(Transport transport, Names names, ClientOptions options, Host host) {
         this.host = host;

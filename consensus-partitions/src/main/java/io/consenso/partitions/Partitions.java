@@ -15,6 +15,7 @@ import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.client.Client;
 import io.consenso.engine.EngineFactory;
+import io.consenso.internal.calls.CallTracing;
 import io.consenso.partitions.internal.base.Layouts;
 import io.consenso.partitions.internal.base.Names;
 import io.consenso.partitions.internal.base.Settings;
@@ -65,6 +66,11 @@ import org.jspecify.annotations.Nullable;
 public final class Partitions implements PartitionCalls, AutoCloseable {
     private final Settings settings;
     private final PartitionNode running;
+
+    static {
+        CallTracing.findWith(
+                Partitions.class, partitions -> partitions.running.router().tracing());
+    }
 
     private Partitions(Settings settings, PartitionNode running) {
         this.settings = settings;

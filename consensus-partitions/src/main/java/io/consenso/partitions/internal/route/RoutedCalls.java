@@ -37,12 +37,24 @@ record RoutedCalls(Router router, IntUnaryOperator choice) implements GroupCalls
 
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
+        return router.tracing().isOn()
+                ? router.tracing().command(() -> submitCommand(command, version))
+                : submitCommand(command, version);
+    }
+
+    private CompletableFuture<Bytes> submitCommand(Bytes command, int version) {
         return router.layout()
                 .call(command.length(), router.timeout(), count -> client(count).propose(command, version));
     }
 
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+        return router.tracing().isOn()
+                ? router.tracing().query(() -> submitQuery(query, mode))
+                : submitQuery(query, mode);
+    }
+
+    private CompletableFuture<Bytes> submitQuery(Bytes query, ReadMode mode) {
         return router.layout()
                 .call(
                         query.length(),

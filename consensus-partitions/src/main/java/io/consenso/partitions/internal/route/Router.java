@@ -14,6 +14,7 @@ import io.consenso.RequestFuture;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.internal.calls.BlockedCallbacks;
+import io.consenso.internal.calls.CallTracing;
 import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.CallbackExecutor;
 import io.consenso.internal.calls.ClientBudget;
@@ -64,6 +65,7 @@ public final class Router implements Channel.Handler {
     private final SetFilter set = new SetFilter();
     private final AwaitedLayout layout;
     private final PlacementQueries placements;
+    private final CallTracing tracing;
     private final Map<Integer, Client> clients = new ConcurrentHashMap<>();
 
     /** Changes under the lock of this. */
@@ -91,6 +93,7 @@ public final class Router implements Channel.Handler {
         // Otherwise each node would need a restart after the restore of one partition.
         followsNewHistories = channel.isNode();
         String name = channel.names().set();
+        tracing = new CallTracing(name);
         replies = host.lightLane(name + "-replies");
         var blocked = new BlockedCallbacks(name, ForeignText.logger(Router.class), replies);
         callbacks = new CallbackExecutor(name, host, CallbackExecutor.Policy.ORDER_UNTIL_DEADLINE, blocked);
@@ -130,6 +133,10 @@ public final class Router implements Channel.Handler {
     }
 
     public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
+        return tracing.isOn() ? tracing.query(() -> submitToAll(query, mode)) : submitToAll(query, mode);
+    }
+
+    private CompletableFuture<List<Bytes>> submitToAll(Bytes query, ReadMode mode) {
         return layout.call(
                 query.length(),
                 mode.timeout().orElse(timeout()),
@@ -165,6 +172,10 @@ public final class Router implements Channel.Handler {
                 .filter(health -> !health.isReady())
                 .min(Comparator.comparing(Health::isLive))
                 .orElseGet(() -> new Health(true, Optional.empty()));
+    }
+
+    public CallTracing tracing() {
+        return tracing;
     }
 
     AwaitedLayout layout() {
