@@ -2,13 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.boot;
 
+import io.consenso.GroupCalls;
+import io.consenso.micrometer.CallObservations;
 import io.consenso.micrometer.NodeMetrics;
 import io.consenso.micrometer.PartitionMetrics;
 import io.consenso.micrometer.ReplicaMetrics;
+import io.consenso.partitions.PartitionCalls;
 import io.consenso.partitions.Partitions;
 import io.consenso.runtime.Node;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -63,6 +68,25 @@ final class ActuatorConfiguration {
                         .filter(replica -> !beans.isOfPartitions(replica.group()))
                         .forEach(replica -> new ReplicaMetrics(replica, replica.group(), node.self()).bindTo(registry));
             });
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(
+            name = {"io.micrometer.observation.ObservationRegistry", "io.consenso.micrometer.CallObservations"})
+    @Conditional(Switches.OnObservations.class)
+    static final class Observations {
+        /** Runs after all beans exist, because the handlers of the registry may depend on the groups. */
+        @Bean
+        SmartInitializingSingleton consensoCallObservations(
+                ObjectProvider<ObservationRegistry> registries, GroupBeans beans) {
+            return () -> registries.ifUnique(registry -> beans.forEachHandle(handle -> {
+                if (handle instanceof PartitionCalls partitions) {
+                    CallObservations.observePartitions(partitions, registry);
+                } else {
+                    CallObservations.observe((GroupCalls) handle, registry);
+                }
+            }));
         }
     }
 }

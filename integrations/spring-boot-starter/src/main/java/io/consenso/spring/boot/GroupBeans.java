@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -64,6 +65,8 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     private final Map<String, String> schemas = new TreeMap<>();
     private final Map<String, String> factories = new TreeMap<>();
     private final Map<String, Start> starts = new ConcurrentHashMap<>();
+
+    private volatile Consumer<Object> handleAction = handle -> {};
 
     private record Start(Thread thread, CompletableFuture<?> handle) {}
 
@@ -267,7 +270,17 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
             handle.completeExceptionally(e);
             throw e;
         }
+        handleAction.accept(handle.join());
         return handle.join();
+    }
+
+    /** Passes the handle of each group and of all partitions to the action at least once, also those that start later. */
+    void forEachHandle(Consumer<Object> action) {
+        handleAction = action;
+        starts.values().stream()
+                .map(Start::handle)
+                .filter(handle -> handle.isDone() && !handle.isCompletedExceptionally())
+                .forEach(handle -> action.accept(handle.join()));
     }
 
     /**

@@ -14,6 +14,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 
 /**
  * Reads switches before the properties are bound. For {@code @ConditionalOnProperty}, all but "false" would be on.
@@ -38,6 +39,16 @@ public final class Switches {
                 .filter(text -> !text.isBlank());
     }
 
+    private static Optional<ConditionOutcome> outcome(Environment environment, String property) {
+        return text(environment, property).map(text -> {
+            Optional<Boolean> isOn = Words.asSwitch(text);
+            if (isOn.isEmpty()) {
+                LOG.warn("{} is {}, which is no switch, and counts as true", property, ForeignText.quoted(text));
+            }
+            return new ConditionOutcome(isOn.orElse(true), property + " is " + isOn.orElse(true));
+        });
+    }
+
     static final class OnCoordination extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
@@ -58,16 +69,6 @@ public final class Switches {
                     .orElseGet(() -> ConditionOutcome.match("the health indicator of Consenso is not turned off"));
         }
 
-        private static Optional<ConditionOutcome> outcome(Environment environment, String property) {
-            return text(environment, property).map(text -> {
-                Optional<Boolean> isOn = Words.asSwitch(text);
-                if (isOn.isEmpty()) {
-                    LOG.warn("{} is {}, which is no switch, and counts as true", property, ForeignText.quoted(text));
-                }
-                return new ConditionOutcome(isOn.orElse(true), property + " is " + isOn.orElse(true));
-            });
-        }
-
         /** Boot does not start if a health group names an indicator that is missing. */
         private static boolean isInHealthGroup(Environment environment) {
             return Setting.allOf(environment).stream()
@@ -75,6 +76,18 @@ public final class Switches {
                     .flatMap(setting -> Stream.of(
                             environment.resolvePlaceholders(setting.text()).split(",", -1)))
                     .anyMatch(name -> name.strip().equals("consenso"));
+        }
+    }
+
+    /** Actuator always has a registry of observations, but an application without tracing should not pay for them. */
+    static final class OnObservations extends SpringBootCondition {
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            boolean hasTracing = ClassUtils.isPresent("io.micrometer.tracing.Tracer", context.getClassLoader());
+            return outcome(context.getEnvironment(), "management.observations.enable.consenso")
+                    .or(() -> outcome(context.getEnvironment(), "management.observations.enable.all"))
+                    .orElseGet(() -> new ConditionOutcome(
+                            hasTracing, "Micrometer Tracing is " + (hasTracing ? "present" : "absent")));
         }
     }
 }
