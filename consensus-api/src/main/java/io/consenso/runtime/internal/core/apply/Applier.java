@@ -95,9 +95,10 @@ final class Applier {
         remote = requests.remote();
         wake = requests::wakeLoop;
         machine = replication.state();
-        calls = new MachineCalls(context, replication, parts);
+        ExceptionLog exceptions = new ExceptionLog(context);
+        calls = new MachineCalls(context, replication, parts, exceptions);
         disk = machine.feature(DiskState.class).orElse(null);
-        preparation = replication.newPreparation(sessions, context.options());
+        preparation = replication.newPreparation(sessions, context.options(), thrown -> exceptions.add(thrown, 0));
     }
 
     MachineCalls calls() {

@@ -13,6 +13,7 @@ import io.consenso.runtime.internal.wire.Work;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Adds the leader's decision to each command in semi-active replication. This includes repeated commands, which will
@@ -20,11 +21,13 @@ import java.util.List;
  */
 final class Decisions {
     private final DecidingStateMachine machine;
+    private final Consumer<Exception> onThrown;
     private final int batchBytesMax;
     private final int decisionBytesMax;
 
-    Decisions(DecidingStateMachine machine, ReplicaOptions options) {
+    Decisions(DecidingStateMachine machine, ReplicaOptions options, Consumer<Exception> onThrown) {
         this.machine = machine;
+        this.onThrown = onThrown;
         batchBytesMax = options.batchBytesMax();
         decisionBytesMax = options.commandBytesMax();
     }
@@ -59,6 +62,7 @@ final class Decisions {
             try {
                 decision = decide(command);
             } catch (Exception e) {
+                onThrown.accept(e);
                 decision = Reply.describe(e);
                 rejections.add(pieces.size() / 2);
             }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Executes requests on the primary in passive replication. Executes only requests that are next in their sessions, and
@@ -32,6 +33,7 @@ final class Execution {
 
     private final PrimaryStateMachine machine;
     private final Sessions sessions;
+    private final Consumer<Exception> onThrown;
     private final int batchBytesMax;
     private final int outcomeBytesMax;
     private int takenLast = 1;
@@ -69,8 +71,9 @@ final class Execution {
         }
     }
 
-    Execution(PrimaryStateMachine machine, Sessions sessions, ReplicaOptions options) {
+    Execution(PrimaryStateMachine machine, Sessions sessions, ReplicaOptions options, Consumer<Exception> onThrown) {
         this.machine = machine;
+        this.onThrown = onThrown;
         this.sessions = sessions;
         batchBytesMax = options.batchBytesMax();
         outcomeBytesMax = options.commandBytesMax();
@@ -159,6 +162,9 @@ final class Execution {
         try {
             outcomes = new Outcomes(fitting(executed(requests)), false);
         } catch (Exception e) {
+            if (requests.size() == 1) {
+                onThrown.accept(e);
+            }
             outcomes = requests.size() == 1
                     ? new Outcomes(List.of(Executed.unchanged(Reply.describe(e))), true)
                     : outcomes(requests.subList(0, 1));

@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.core.apply;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
-import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.runtime.internal.core.request.Reply;
@@ -22,12 +21,13 @@ public final class MachineCalls {
     private final ReplicaContext context;
     private final ReplicationStyle replication;
     private final StateParts parts;
-    private boolean hasRejected;
+    private final ExceptionLog exceptions;
 
-    MachineCalls(ReplicaContext context, ReplicationStyle replication, StateParts parts) {
+    MachineCalls(ReplicaContext context, ReplicationStyle replication, StateParts parts, ExceptionLog exceptions) {
         this.context = context;
         this.replication = replication;
         this.parts = parts;
+        this.exceptions = exceptions;
     }
 
     /** Applies a command that has no caller, such as that of a timer. Passes an exception to {@code onThrown}. */
@@ -64,14 +64,8 @@ public final class MachineCalls {
             afterCall(false);
             if (onThrown != null) {
                 onThrown.accept(e);
-            } else if (!hasRejected && !(e instanceof ConsensusException.Rejected)) {
-                // A Rejected is the state machine's normal way to refuse.
-                hasRejected = true;
-                LOG.warn(
-                        "{}: the state machine threw at entry {}; later exceptions are reported only to callers",
-                        context.name(),
-                        command.index(),
-                        e);
+            } else {
+                exceptions.add(e, command.index());
             }
             return Reply.rejection(e);
         }

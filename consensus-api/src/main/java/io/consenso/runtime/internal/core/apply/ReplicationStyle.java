@@ -19,6 +19,7 @@ import io.consenso.spi.MalformedFrameException;
 import java.io.InputStream;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Hides the differences between the three replication styles from the rest of the runtime. */
 public sealed interface ReplicationStyle {
@@ -52,7 +53,7 @@ public sealed interface ReplicationStyle {
         PreparedEntry prepare(Work work, long changedAt) throws MalformedFrameException;
     }
 
-    default Preparation newPreparation(Sessions sessions, ReplicaOptions options) {
+    default Preparation newPreparation(Sessions sessions, ReplicaOptions options, Consumer<Exception> onThrown) {
         return (work, changedAt) -> {
             throw new InvariantViolation("the leader of " + name(style()) + " replication prepares no entries");
         };
@@ -176,8 +177,8 @@ public sealed interface ReplicationStyle {
         }
 
         @Override
-        public Preparation newPreparation(Sessions sessions, ReplicaOptions options) {
-            Decisions decisions = new Decisions(state, options);
+        public Preparation newPreparation(Sessions sessions, ReplicaOptions options, Consumer<Exception> onThrown) {
+            Decisions decisions = new Decisions(state, options, onThrown);
             return (work, changedAt) -> decisions.decide(work);
         }
 
@@ -201,8 +202,8 @@ public sealed interface ReplicationStyle {
         }
 
         @Override
-        public Preparation newPreparation(Sessions sessions, ReplicaOptions options) {
-            return new Execution(state, sessions, options)::execute;
+        public Preparation newPreparation(Sessions sessions, ReplicaOptions options, Consumer<Exception> onThrown) {
+            return new Execution(state, sessions, options, onThrown)::execute;
         }
 
         @Override
