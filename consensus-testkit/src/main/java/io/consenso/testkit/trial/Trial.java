@@ -9,6 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.StateView;
+import io.consenso.ViewableState;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
@@ -409,10 +410,34 @@ public final class Trial<S extends ReplicatedState> {
         return this;
     }
 
+    /**
+     * Adds a check of a view after every command, such as the {@code TableView} of a {@code RocksStateMachine}. The view is
+     * valid until the check returns, and its index is 0. A run fails if the state machine is no {@link ViewableState}.
+     */
+    public <V extends StateView> Trial<S> always(String name, Class<V> type, Consumer<? super V> check) {
+        return always(name, state -> checkView(state, type, check));
+    }
+
     /** Adds a check of the final state on every replica. It throws {@link AssertionError} if the state is wrong. */
     public Trial<S> atEnd(String name, Consumer<S> check) {
         endings.put(name, check);
         return this;
+    }
+
+    /** Adds a check of a view of the final state; see {@link #always(String, Class, Consumer)}. */
+    public <V extends StateView> Trial<S> atEnd(String name, Class<V> type, Consumer<? super V> check) {
+        return atEnd(name, state -> checkView(state, type, check));
+    }
+
+    private static <V> void checkView(ReplicatedState state, Class<V> type, Consumer<? super V> check) {
+        StateView view = state.feature(ViewableState.class)
+                .orElseThrow(() -> new AssertionError("the state machine is no ViewableState"))
+                .view(0);
+        try {
+            check.accept(view.feature(type).orElseGet(() -> type.cast(view)));
+        } finally {
+            view.release();
+        }
     }
 
     /** Sets the command line to print after failures, followed by {@code --seed=N} and {@code --schedule='...'}. */

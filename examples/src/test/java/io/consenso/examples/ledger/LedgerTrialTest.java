@@ -4,6 +4,7 @@ package io.consenso.examples.ledger;
 
 import static io.consenso.examples.ledger.Ledger.SCHEMA;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.examples.ledger.Ledger.Cancel;
 import io.consenso.examples.ledger.Ledger.Open;
@@ -15,6 +16,7 @@ import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.Workload.Request;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,8 +31,33 @@ class LedgerTrialTest {
                 .clients(2)
                 .faultyFor(Duration.ofSeconds(5))
                 .workload(LedgerTrialTest::request)
-                .atEnd("money is neither made nor lost", LedgerTrialTest::hasItsOpeningMoney)
+                .atEnd("money is neither made nor lost", TableView.class, LedgerTrialTest::hasItsOpeningMoney)
                 .run(10);
+    }
+
+    @Test
+    void checksOfTablesSeeTheRows() {
+        shortTrial()
+                .always("money stays", TableView.class, LedgerTrialTest::hasItsOpeningMoney)
+                .runOnce(1);
+        Consumer<TableView> isEmpty =
+                view -> assertThat(view.scan(Ledger.ACCOUNTS.all()).count()).isZero();
+        assertThatThrownBy(() -> shortTrial()
+                        .always("no accounts", TableView.class, isEmpty)
+                        .runOnce(1))
+                .hasStackTraceContaining("no accounts");
+        assertThatThrownBy(() -> shortTrial()
+                        .atEnd("no accounts", TableView.class, isEmpty)
+                        .runOnce(1))
+                .hasStackTraceContaining("no accounts");
+    }
+
+    private static Trial<Ledger> shortTrial() {
+        return Trial.of(Raft.engine(), Ledger::new)
+                .replicas(3)
+                .clients(2)
+                .faultyFor(Duration.ofSeconds(1))
+                .workload(LedgerTrialTest::request);
     }
 
     private static Request request(RandomGenerator random, int client) {
@@ -45,12 +72,10 @@ class LedgerTrialTest {
         };
     }
 
-    private static void hasItsOpeningMoney(Ledger ledger) {
-        TableView view = ledger.view(0);
+    private static void hasItsOpeningMoney(TableView view) {
         assertThat(view.scan(Ledger.ACCOUNTS.all())
                         .mapToLong(row -> row.getValue() - 100)
                         .sum())
                 .isZero();
-        view.release();
     }
 }
