@@ -10,6 +10,7 @@ import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.flow.SendQueue;
+import io.consenso.internal.metrics.SlowLog;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientCommands;
@@ -43,6 +44,12 @@ final class Commands {
     private final SendQueue<Pending> unsent;
     private final Window<Pending> sent = new Window<>();
 
+    private final SlowLog slow = new SlowLog("in the queue of the client", "for the network and the leader");
+    private final long timeoutNanos;
+
+    /** When the first session was opened. The time of the first connection does not make a command slow. */
+    private long startedNanos = Long.MAX_VALUE;
+
     private OpenSession open;
     private Optional<PeerId> leader = Optional.empty();
     private OpenedSession session = OpenedSession.getDefaultInstance();
@@ -61,6 +68,8 @@ final class Commands {
 
         /** From {@link VersionCheck#nextNumber}. */
         private long number;
+
+        private long sentNanos;
 
         /** Waits here if it arrives before the results of earlier commands. */
         private @Nullable ClientResult result;
@@ -135,6 +144,7 @@ final class Commands {
 
     Commands(Routes routes, Completions completions, ClientOptions options, long timeoutNanos, RandomGenerator random) {
         this.routes = routes;
+        this.timeoutNanos = timeoutNanos;
         this.completions = completions;
         unsent = new SendQueue<>(timeoutNanos);
         versions = new VersionCheck(routes);
@@ -231,7 +241,7 @@ final class Commands {
         }
         while (unsent.beginBatch(nowNanos)) {
             long first = sent.end();
-            boolean awaitsVersion = !fillBatch();
+            boolean awaitsVersion = !fillBatch(nowNanos);
             unsent.endBatch(sent.end(), nowNanos);
             sendFrom(first, nowNanos);
             if (awaitsVersion) {
@@ -242,7 +252,7 @@ final class Commands {
     }
 
     /** Numbers the commands that the window has room for. Returns false if one must wait for the version of the group. */
-    private boolean fillBatch() {
+    private boolean fillBatch(long nowNanos) {
         for (Pending next = unsent.next(); next != null; next = unsent.next()) {
             if (awaitsVersion(next)) {
                 return false;
@@ -253,6 +263,7 @@ final class Commands {
                     next.command = DownConversion.convert(next.command);
                 }
                 unsent.take();
+                next.sentNanos = nowNanos;
                 sent.add(next);
             } else {
                 unsent.remove()
@@ -366,6 +377,7 @@ final class Commands {
         unsent.setTimes(opened.getApplyNanos(), opened.getCommitNanos());
         unsent.setCostHidden(opened.getExecutesFirst());
         session = opened;
+        startedNanos = Math.min(startedNanos, nowNanos);
         isOpen = true;
         usedAtNanos = nowNanos;
         resend(nowNanos);
@@ -393,6 +405,9 @@ final class Commands {
                 sent.get(results.getFirstSequence() + i).result = results.getResults(i);
             }
         }
+        if (!sent.isEmpty() && sent.get(before).result != null) {
+            logIfSlow(sent.get(before), results.getIndex(), nowNanos);
+        }
         finishBelow(results.getStoredFrom(), "it was probably applied, but its reply is no longer stored");
         if (results.getResultsCount() > 0) {
             unsent.setTimes(results.getApplyNanos(), results.getCommitNanos());
@@ -409,6 +424,17 @@ final class Commands {
         } else if (isOpen && showsLoss(results)) {
             attempt++;
             send(sent.end(), List.of(), nowNanos);
+        }
+    }
+
+    private void logIfSlow(Pending command, long atIndex, long nowNanos) {
+        long began = Math.min(command.sentNanos, Math.max(startedNanos, command.deadlineNanos - timeoutNanos));
+        if (slow.admits(began, nowNanos)) {
+            slow.log(
+                    "client of " + routes.group() + ": a command at entry " + atIndex,
+                    began,
+                    command.sentNanos,
+                    nowNanos);
         }
     }
 

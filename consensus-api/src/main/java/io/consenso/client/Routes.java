@@ -103,6 +103,10 @@ final class Routes {
         return leader.map(answers::get).map(Location::getApplicationVersion).orElse(0);
     }
 
+    String group() {
+        return group;
+    }
+
     /** Returns whether the last answer of the leader shows that the group has this format. */
     boolean hasFormat(Format format) {
         int library = leader.map(answers::get).map(Location::getLibraryVersion).orElse(0);

@@ -187,6 +187,8 @@ final class Meters<T> {
         if (metric.kind() == Metric.Kind.GAUGE) {
             boolean isAge = metric == Metric.CONSUMER_LAG
                     || metric == Metric.FEED_OLDEST_SECONDS
+                    || metric == Metric.COMMAND_MAX_SECONDS
+                    || metric == Metric.QUERY_MAX_SECONDS
                     || metric == Metric.ARCHIVE_LAG_SECONDS;
             gauge(metric.meter(), metric.description(), isAge ? Fold.MAX : Fold.SUM, value);
         } else {

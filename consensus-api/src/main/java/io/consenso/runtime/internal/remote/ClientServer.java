@@ -308,12 +308,13 @@ public final class ClientServer implements Transport.Receiver {
                 || sent.getFirstSequence() > Long.MAX_VALUE / 2) {
             throw new MalformedFrameException("the commands of a client have invalid sequence numbers");
         }
+        long now = context.host().nanoTime();
         if (frame.count() > 0) {
-            sessions.arrived(sent.getSession(), sent.getFirstSequence());
+            sessions.arrived(sent.getSession(), sent.getFirstSequence(), frame.count(), now);
         }
         CommandBlock block = CommandBlock.of(
                 sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded);
-        long deadline = context.host().nanoTime() + Integer.toUnsignedLong(sent.getTimeoutMillis()) * 1_000_000;
+        long deadline = now + Integer.toUnsignedLong(sent.getTimeoutMillis()) * 1_000_000;
         return Optional.of(new ClientBlock(
                 block, sent.getToken() == 0 ? null : fence, deadline, sent.getRenewsLease(), sent.getSheds(), release));
     }

@@ -48,6 +48,10 @@ final class ReplicaMeasures extends ReplicaFigures {
                 parts.loop.batcher().shedding().map(Capacity::perSecond).orElse(0.0);
             case SHEDDING_QUERIES ->
                 parts.requests.reads().shedRate(parts.loop.context().host().nanoTime());
+            case COMMAND_MAX_SECONDS ->
+                counts.commands().maxSeconds(parts.loop.context().host().nanoTime());
+            case QUERY_MAX_SECONDS ->
+                counts.queries().maxSeconds(parts.loop.context().host().nanoTime());
             case TIMERS -> (double) parts.features.effects.timers().timers().count();
             case TIMER_FAILURES ->
                 (double) parts.features.effects.timers().failures().count();

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  * if it is still stored.
  */
 final class Answers {
+    private final LocalRequests requests;
     private final Proposals proposals;
     private final OwnSession own;
     private final RemoteSessions remote;
@@ -38,6 +39,7 @@ final class Answers {
     private volatile boolean isAhead;
 
     Answers(LocalRequests requests) {
+        this.requests = requests;
         proposals = requests.proposals();
         own = requests.session();
         remote = requests.remote();
@@ -64,7 +66,10 @@ final class Answers {
     }
 
     private void addOwn(long index, long firstSequence, List<Reply> replies, long bytes) {
-        waiting.add(() -> gate.toProposals(index, firstSequence, replies));
+        waiting.add(() -> {
+            requests.timeApplied(firstSequence);
+            gate.toProposals(index, firstSequence, replies);
+        });
         waitingBytes += bytes;
     }
 

@@ -199,6 +199,7 @@ public final class ApplyLane implements StateRestore {
         }
         outdateViews();
         long start = nextStep();
+        requests.times().entryBegins(entry.index(), start);
         StatePart[] seeing = parts.all;
         if (entry.kind() == Entry.Kind.COMMANDS) {
             EntryCodec.Batch batch = applier.admit(entry);

@@ -116,7 +116,7 @@ final class QueryRunner {
             }
             long start = now;
             Read read = slices.next(start);
-            answer(read, appliedIndex);
+            answer(read, appliedIndex, start);
             now = host.nanoTime();
             if (slices.spend(read, start, now)) {
                 sliceEnded.run();
@@ -138,23 +138,27 @@ final class QueryRunner {
         }
     }
 
-    private void answer(Read read, long appliedIndex) {
+    private void answer(Read read, long appliedIndex, long startNanos) {
         if (isEnding.getAsBoolean()) {
             refuse(read);
         } else if (read.future().isDone()) {
             reads.leave(read);
         } else if (views == null || read.isBarrier()) {
-            answerFromState(read);
+            answerFromState(read, startNanos);
         } else {
             answerFromView(views, read, appliedIndex);
         }
     }
 
-    private void answerFromState(Read read) {
+    private void answerFromState(Read read, long startNanos) {
         reads.leave(read);
         Bytes reply;
         try {
-            reply = read.runOn(machine);
+            try {
+                reply = read.runOn(machine);
+            } finally {
+                requests.times().ran(read, startNanos);
+            }
         } catch (Throwable t) {
             endOnApplyLane(read, t, 0, failing);
             return;
@@ -243,6 +247,7 @@ final class QueryRunner {
 
         @Override
         public boolean run() {
+            long startNanos = host.nanoTime();
             reads.leave(read);
             Bytes reply;
             try {
@@ -251,6 +256,7 @@ final class QueryRunner {
                     reply = read.future().isDone() ? Bytes.EMPTY : view.call(read::runOn);
                 } finally {
                     view.release();
+                    requests.times().ran(read, startNanos);
                 }
             } catch (Throwable t) {
                 return endOnQueryLane(read, t, 0, failing);

@@ -169,6 +169,7 @@ final class ClientQueue {
                 split(next, (int) queue.room());
             } else if (blocks.isEmpty() || bytes + awaited.size() <= bytesMax) {
                 take(next);
+                requests.remote().dequeued(awaited.session(), next.end(), nowNanos);
                 blocks.add(awaited);
                 bytes += awaited.size();
             } else {

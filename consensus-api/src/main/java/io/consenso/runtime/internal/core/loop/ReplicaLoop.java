@@ -270,13 +270,14 @@ public final class ReplicaLoop<M> implements TaskContext {
         if (progress.commitIndex() > current.handedToApply()) {
             busyAtNanos = now;
             current.setHandedToApply(progress.commitIndex());
+            requests.times().committed(progress.commitIndex(), now);
             apply.commit(current.handedToApply());
         }
         if (!progress.hasAnswers()) {
             return;
         }
         for (Progress.ReadGrant grant : progress.reads()) {
-            List<Read> granted = reads.granted(grant);
+            List<Read> granted = reads.granted(grant, now);
             if (!granted.isEmpty()) {
                 apply.serve(grant.atIndex(), granted);
             }

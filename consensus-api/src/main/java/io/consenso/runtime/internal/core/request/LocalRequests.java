@@ -46,6 +46,7 @@ public final class LocalRequests {
     private final Reads reads;
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
+    private final RequestTimes times;
     private final CommitTime commitTime = new CommitTime();
     private final ApplyCost groupCost = new ApplyCost(null);
     private final ApplyCost ownCost = new ApplyCost(groupCost);
@@ -125,13 +126,23 @@ public final class LocalRequests {
         long nonce = context.host().random().nextLong();
         session = new OwnSession(nonce, options.sessionTtl().toMillis());
         reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
-        remote = new RemoteSessions(context, counts, commitTime, groupCost, nonce, executesFirst);
+        times = new RequestTimes(context, counts);
+        remote = new RemoteSessions(context, counts, times, commitTime, groupCost, nonce, executesFirst);
         this.context = context;
         this.loop = loop;
     }
 
     public RequestCounts counts() {
         return counts;
+    }
+
+    public RequestTimes times() {
+        return times;
+    }
+
+    /** Times the commands of this replica that the current entry has applied, from this one on. Apply lane. */
+    public void timeApplied(long firstSequence) {
+        times.applied(proposals.times, firstSequence, null);
     }
 
     /** Returns the commands without a reply. */

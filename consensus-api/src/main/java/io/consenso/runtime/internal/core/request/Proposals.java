@@ -44,6 +44,8 @@ public final class Proposals {
     /** How often commands that are refused cause a search for cancelled ones. */
     private static final long PURGE_NANOS = Duration.ofMillis(100).toNanos();
 
+    final RequestTimes.OfSession times = new RequestTimes.OfSession();
+
     private final int countMax;
     private final long bytesMax;
     private final MemoryReservation memory;
@@ -358,6 +360,7 @@ public final class Proposals {
     synchronized Optional<CommandBlock> take(long session, int bytesLimit) {
         long nowNanos = clock.getAsLong();
         long first = unsent;
+        long firstNew = tail;
         int size = 0;
         waiting.beginBatch(nowNanos);
         for (Pending next; (next = unsent < tail ? ring[slot(unsent)] : waiting.next()) != null; unsent++) {
@@ -370,6 +373,10 @@ public final class Proposals {
             size += more;
         }
         waiting.endBatch(tail, nowNanos);
+        if (firstNew < tail) {
+            times.arrived().reach(tail, ring[slot(firstNew)].deadlineNanos - timeoutNanos);
+            times.sent().reach(tail, nowNanos);
+        }
         return unsent == first ? Optional.empty() : Optional.of(encode(session, first, size));
     }
 

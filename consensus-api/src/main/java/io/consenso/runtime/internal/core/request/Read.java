@@ -44,7 +44,8 @@ public final class Read {
     /** Set if the query is shed. It then throws this in place of running. */
     ConsensusException.@Nullable Overloaded refusal;
 
-    private long beganNanos;
+    long beganNanos;
+    long grantedNanos = Long.MIN_VALUE;
     private boolean hasOwnDeadline;
 
     /**

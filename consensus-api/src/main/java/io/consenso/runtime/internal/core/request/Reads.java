@@ -239,10 +239,11 @@ public final class Reads {
     }
 
     /** Returns the queries that may be answered at the granted index. */
-    public List<Read> granted(Progress.ReadGrant grant) {
+    public List<Read> granted(Progress.ReadGrant grant, long nowNanos) {
         List<Read> granted = requests.granted(grant);
         if (!granted.isEmpty()) {
             announcement.answered(granted.size());
+            granted.forEach(read -> read.grantedNanos = nowNanos);
         }
         return granted;
     }

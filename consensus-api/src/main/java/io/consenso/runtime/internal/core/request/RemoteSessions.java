@@ -39,6 +39,7 @@ public final class RemoteSessions {
 
     private final ReplicaContext context;
     private final RequestCounts counts;
+    private final RequestTimes times;
     private final CommitTime commitTime;
     private final boolean executesFirst;
     private final ApplyCost cost;
@@ -58,6 +59,7 @@ public final class RemoteSessions {
         private final PeerId client;
         private final long nonceHigh;
         private final RefusalFence fence;
+        private final RequestTimes.OfSession times = new RequestTimes.OfSession();
         private final ApplyCost cost;
 
         /** Whether the client raises its attempt if results are missing. Older builds expect repetitions unasked. */
@@ -88,6 +90,7 @@ public final class RemoteSessions {
     RemoteSessions(
             ReplicaContext context,
             RequestCounts counts,
+            RequestTimes times,
             CommitTime commitTime,
             ApplyCost groupCost,
             long random,
@@ -98,6 +101,7 @@ public final class RemoteSessions {
         lastToken = random | 1;
         this.context = context;
         this.counts = counts;
+        this.times = times;
     }
 
     public RequestCounts counts() {
@@ -144,10 +148,22 @@ public final class RemoteSessions {
     }
 
     /** Notes that commands of a session have arrived, beginning with this one. */
-    public void arrived(long session, long firstSequence) {
+    public void arrived(long session, long firstSequence, int count, long nowNanos) {
         Owner owner = owners.get(session);
-        if (owner != null && SampledLatency.isSampled(++owner.frames) && owner.sample == null) {
-            owner.sample = new Sample(firstSequence, context.host().nanoTime());
+        if (owner == null) {
+            return;
+        }
+        owner.times.arrived().reach(firstSequence + count, nowNanos);
+        if (SampledLatency.isSampled(++owner.frames) && owner.sample == null) {
+            owner.sample = new Sample(firstSequence, nowNanos);
+        }
+    }
+
+    /** Notes that the commands of a session below this one have left the queue of the leader. */
+    public void dequeued(long session, long endSequence, long nowNanos) {
+        Owner owner = owners.get(session);
+        if (owner != null) {
+            owner.times.sent().reach(endSequence, nowNanos);
         }
     }
 
@@ -206,6 +222,9 @@ public final class RemoteSessions {
             return;
         }
         long next = session.lastSequence() + 1;
+        if (!fresh.isEmpty()) {
+            times.applied(owner.times, next - fresh.size(), owner.client);
+        }
         Sample sample = owner.sample;
         if (sample != null && sample.sequence() < next) {
             owner.sample = null;
