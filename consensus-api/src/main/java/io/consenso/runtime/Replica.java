@@ -126,21 +126,13 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /**
      * Submits a command that only replicas with this {@link ReplicaOptions.Builder#version} or a newer one understand.
      * Fails with {@link ConsensusException.NotSupported} until all members of the group do, and its {@link #migration} has
-     * ended.
+     * ended. In a new group that is not ready yet, the command first waits for the version of the founders.
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
         return tracing.isOn()
-                ? tracing.command(() -> submitCommand(command, version))
-                : submitCommand(command, version);
-    }
-
-    private CompletableFuture<Bytes> submitCommand(Bytes command, int version) {
-        int common = running.version().application();
-        return version <= common
-                ? running.propose(command)
-                : CompletableFuture.failedFuture(new ConsensusException.NotSupported("the command needs version "
-                        + version + " on all members, but the group has version " + common));
+                ? tracing.command(() -> running.propose(command, version))
+                : running.propose(command, version);
     }
 
     /** Does the same as {@link #query(Bytes, ReadMode)} with {@link ReadMode#LINEARIZABLE}. */

@@ -31,7 +31,10 @@ public final class Holds {
         /** Entries are applied, but the state answers no query, and a leader prepares no entry from it. */
         SERVING,
         /** Queries do not rely on the leader's lease, whose renewal may write to the log. They ask a quorum. */
-        LEASE_READS;
+        LEASE_READS,
+
+        /** Queries that need a read index wait. */
+        READ_INDEX;
 
         @SuppressWarnings("EnumOrdinal") // the bits are neither stored nor sent
         public int bit() {
@@ -100,7 +103,8 @@ public final class Holds {
     public List<String> names(long nanosMin, Scope... ignored) {
         long now = host.nanoTime();
         return taken.stream()
-                .filter(hold -> hold.scope != Scope.LEASE_READS && now - hold.sinceNanos >= nanosMin)
+                .filter(hold -> hold.scope != Scope.LEASE_READS && hold.scope != Scope.READ_INDEX)
+                .filter(hold -> now - hold.sinceNanos >= nanosMin)
                 .filter(hold -> !List.of(ignored).contains(hold.scope))
                 .map(hold -> hold.name)
                 .distinct()

@@ -32,6 +32,7 @@ import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.LocalRequests;
+import io.consenso.runtime.internal.core.request.Proposals;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;
@@ -105,6 +106,27 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public CompletableFuture<Bytes> propose(Bytes command) {
+        return propose(command, null);
+    }
+
+    /** A new group opens no session before it has its version, so the version is known when the command is sent. */
+    public CompletableFuture<Bytes> propose(Bytes command, int version) {
+        if (features.initialVersion.isWaiting() && version <= context.version().application()) {
+            return propose(command, () -> versionRefusal(version));
+        }
+        Optional<ConsensusException> refusal = versionRefusal(version);
+        return refusal.isPresent() ? CompletableFuture.failedFuture(refusal.get()) : propose(command);
+    }
+
+    private Optional<ConsensusException> versionRefusal(int needed) {
+        int common = version().application();
+        return needed <= common
+                ? Optional.empty()
+                : Optional.of(new ConsensusException.NotSupported("the command needs version " + needed
+                        + " on all members, but the group has version " + common));
+    }
+
+    private CompletableFuture<Bytes> propose(Bytes command, Proposals.@Nullable Condition condition) {
         Surroundings.requireStack();
         CompletableFuture<Bytes> future = requests.newFuture();
         try {
@@ -119,7 +141,7 @@ public final class RunningReplica implements ServedReplica {
             if (parts.admission.isPresent()) {
                 parts.admission.get().require(command);
             }
-            submit(command, future, deadline());
+            submit(command, future, deadline(), condition);
         } catch (ConsensusException refused) {
             requests.counts().failed(refused);
             future.completeExceptionally(refused);
@@ -127,11 +149,16 @@ public final class RunningReplica implements ServedReplica {
         return future;
     }
 
-    private void submit(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {
+    private void submit(
+            Bytes command,
+            CompletableFuture<Bytes> future,
+            long deadlineNanos,
+            Proposals.@Nullable Condition condition) {
         if (parts.virtualCallers.tryEnter()) {
-            requests.propose(command, future, deadlineNanos);
+            requests.propose(command, future, deadlineNanos, condition);
         } else {
-            parts.virtualCallers.add(command.length(), future, () -> requests.propose(command, future, deadlineNanos));
+            parts.virtualCallers.add(
+                    command.length(), future, () -> requests.propose(command, future, deadlineNanos, condition));
         }
     }
 

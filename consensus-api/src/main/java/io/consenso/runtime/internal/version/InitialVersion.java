@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 
 /**
- * Keeps a new group unready, and its commands waiting, until the version of its founders is in effect.
+ * Keeps a new group unready, and its requests waiting, until the version of its founders is in effect.
  *
  * <p>It does not wait for a founder in {@code formWithout} or for a stopped migration, and otherwise only for half of the
  * request timeout. The group then serves at the version that it has, unless this build does not support that version.
@@ -39,6 +39,7 @@ public final class InitialVersion extends LoopTask {
     private final BooleanSupplier isRestored;
     private final BooleanSupplier isMigrationStopped;
     private final Holds.Hold hold;
+    private final Holds.Hold queries;
 
     /** What this replica and all peers that it has heard support. */
     private Version common;
@@ -68,6 +69,7 @@ public final class InitialVersion extends LoopTask {
         options = loop.context().options();
         common = loop.context().version();
         hold = loop.holds().create(AWAITED, Holds.Scope.COMMANDS);
+        queries = loop.holds().create(AWAITED, Holds.Scope.READ_INDEX);
         hasEnded = !loop.setup().kind().hasState() || (options.version() == 1 && options.autoRaiseVersion());
     }
 
@@ -81,7 +83,8 @@ public final class InitialVersion extends LoopTask {
         return !isRestored.getAsBoolean() && apply.sessionCount() == 0 && apply.logMillis() == 0;
     }
 
-    boolean isWaiting() {
+    /** Any thread. */
+    public boolean isWaiting() {
         if (hasEnded) {
             return false;
         }
@@ -128,6 +131,7 @@ public final class InitialVersion extends LoopTask {
                     inEffect.get().application());
         }
         hold.set(!hasEnded && loop.isLeader());
+        queries.set(!hasEnded);
     }
 
     @Override

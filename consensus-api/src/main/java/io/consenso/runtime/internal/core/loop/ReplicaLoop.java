@@ -149,7 +149,9 @@ public final class ReplicaLoop<M> implements TaskContext {
             tasks.beforeProposals(now);
             submitCommands(now);
             tasks.afterProposals(now);
-            reads.ask(current.get(), !holds.isHeld(Holds.Scope.LEASE_READS), now);
+            if (!holds.isHeld(Holds.Scope.READ_INDEX)) {
+                reads.ask(current.get(), !holds.isHeld(Holds.Scope.LEASE_READS), now);
+            }
             poll(now);
             readAhead.endRun();
             audit(now);

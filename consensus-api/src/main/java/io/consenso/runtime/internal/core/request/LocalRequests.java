@@ -185,9 +185,13 @@ public final class LocalRequests {
         return future;
     }
 
-    public void propose(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {
+    public void propose(
+            Bytes command,
+            CompletableFuture<Bytes> future,
+            long deadlineNanos,
+            Proposals.@Nullable Condition condition) {
         requireRoom(!RequestFuture.isOfLibrary(future));
-        announce(proposals.add(command, future, deadlineNanos, isBatch()));
+        announce(proposals.add(command, future, deadlineNanos, isBatch(), condition));
     }
 
     /** Submits a query that needs a read index. */

@@ -18,6 +18,7 @@ import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,9 @@ public final class Proposals {
 
     /** The number of unanswered commands, for threads that must not take the lock. */
     private final AtomicInteger count = new AtomicInteger();
+
+    /** Fails commands outside the lock. Loop lane only. */
+    private final ArrayDeque<Runnable> refusals = new ArrayDeque<>(0);
 
     private @Nullable UnaryOperator<Bytes> conversion;
     private Pending[] ring = new Pending[64];
@@ -127,11 +131,17 @@ public final class Proposals {
         return turns.get();
     }
 
+    /** Decides whether a command may be sent, once the session is open. It must take no lock. */
+    public interface Condition {
+        Optional<ConsensusException> refusal();
+    }
+
     private static final class Pending implements SendQueue.Item {
         private final Bytes command;
         private final CompletableFuture<Bytes> future;
         private final boolean isRenewal;
         private final long deadlineNanos;
+        private @Nullable Condition condition;
         private int sendings;
         private boolean hasExpired;
 
@@ -206,11 +216,17 @@ public final class Proposals {
      *
      * @param isBatch whether {@link #endBatch} follows, so that the loop lane need not be woken now
      */
-    synchronized Wake add(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos, boolean isBatch) {
+    synchronized Wake add(
+            Bytes command,
+            CompletableFuture<Bytes> future,
+            long deadlineNanos,
+            boolean isBatch,
+            @Nullable Condition condition) {
         if (closed.isPresent()) {
             throw closed.get();
         }
         Pending pending = new Pending(command, future, deadlineNanos);
+        pending.condition = condition;
         if (waiting.refuses(pending, deadlineNanos - timeoutNanos)) {
             throw waiting.refusal(deadlineNanos - timeoutNanos);
         }
@@ -357,13 +373,35 @@ public final class Proposals {
     }
 
     /** Returns the next commands to send, if any: at most {@code bytesLimit} bytes, but at least one command. */
-    synchronized Optional<CommandBlock> take(long session, int bytesLimit) {
+    Optional<CommandBlock> take(long session, int bytesLimit) {
+        Optional<CommandBlock> block = takeBlock(session, bytesLimit);
+        while (!refusals.isEmpty()) {
+            refusals.remove().run();
+        }
+        return block;
+    }
+
+    /** Returns the next command of the queue that meets its condition, and removes those before it. */
+    private @Nullable Pending nextAllowed() {
+        for (Pending next; (next = waiting.next()) != null; ) {
+            Optional<ConsensusException> refusal = next.condition == null ? Optional.empty() : next.condition.refusal();
+            if (refusal.isEmpty()) {
+                return next;
+            }
+            Pending refused = waiting.remove();
+            release(refused);
+            refusals.add(() -> callbacks.fail(refused.future, refusal.get()));
+        }
+        return null;
+    }
+
+    private synchronized Optional<CommandBlock> takeBlock(long session, int bytesLimit) {
         long nowNanos = clock.getAsLong();
         long first = unsent;
         long firstNew = tail;
         int size = 0;
         waiting.beginBatch(nowNanos);
-        for (Pending next; (next = unsent < tail ? ring[slot(unsent)] : waiting.next()) != null; unsent++) {
+        for (Pending next; (next = unsent < tail ? ring[slot(unsent)] : nextAllowed()) != null; unsent++) {
             int more = CommandBlock.Writer.encodedLength(next.command);
             if (unsent > first && size + more > bytesLimit) {
                 break;

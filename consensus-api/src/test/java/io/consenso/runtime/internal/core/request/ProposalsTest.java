@@ -65,7 +65,7 @@ final class ProposalsTest {
     }
 
     private Wake submit(boolean isBatch) {
-        return proposals.add(Bytes.EMPTY, new CompletableFuture<>(), 0, isBatch);
+        return proposals.add(Bytes.EMPTY, new CompletableFuture<>(), 0, isBatch, null);
     }
 
     @Test
@@ -160,15 +160,15 @@ final class ProposalsTest {
     @Test
     void commandsAboveTheLimitsAreRejectedUntilOthersComplete() {
         Proposals small = newProposals(2, 20);
-        small.add(Bytes.ofLong(1), new CompletableFuture<>(), 0, false);
-        small.add(Bytes.ofLong(2), new CompletableFuture<>(), 0, false);
-        assertThatThrownBy(() -> small.add(Bytes.EMPTY, new CompletableFuture<>(), 0, false))
+        small.add(Bytes.ofLong(1), new CompletableFuture<>(), 0, false, null);
+        small.add(Bytes.ofLong(2), new CompletableFuture<>(), 0, false, null);
+        assertThatThrownBy(() -> small.add(Bytes.EMPTY, new CompletableFuture<>(), 0, false, null))
                 .isInstanceOf(ConsensusException.Overloaded.class);
         small.take(7, PLENTY);
         small.answer(1, replies(Bytes.EMPTY));
-        assertThatThrownBy(() -> small.add(Bytes.wrap(new byte[13]), new CompletableFuture<>(), 0, false))
+        assertThatThrownBy(() -> small.add(Bytes.wrap(new byte[13]), new CompletableFuture<>(), 0, false, null))
                 .isInstanceOf(ConsensusException.Overloaded.class);
-        small.add(Bytes.wrap(new byte[12]), new CompletableFuture<>(), 0, false);
+        small.add(Bytes.wrap(new byte[12]), new CompletableFuture<>(), 0, false, null);
     }
 
     @Test
@@ -212,7 +212,7 @@ final class ProposalsTest {
         for (int round = 0; round < 5; round++) {
             for (int i = 0; i < 50 * (round + 1); i++) {
                 CompletableFuture<Bytes> future = new CompletableFuture<>();
-                many.add(Bytes.ofLong(futures.size()), future, 0, false);
+                many.add(Bytes.ofLong(futures.size()), future, 0, false, null);
                 futures.add(future);
             }
             CommandBlock block = many.take(1, PLENTY).orElseThrow();
@@ -251,7 +251,7 @@ final class ProposalsTest {
     private void renewWith(Bytes renewal, Bytes submitted) {
         CompletableFuture<Bytes> future = new CompletableFuture<>();
         var unused = LibraryCalls.renew(renewal, command -> {
-            proposals.add(submitted, future, 0, false);
+            proposals.add(submitted, future, 0, false, null);
             return future;
         });
     }
@@ -260,7 +260,7 @@ final class ProposalsTest {
         List<CompletableFuture<Bytes>> futures = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             futures.add(new CompletableFuture<>());
-            proposals.add(Bytes.ofLong(i), futures.get(i), 0, false);
+            proposals.add(Bytes.ofLong(i), futures.get(i), 0, false, null);
         }
         return futures;
     }
