@@ -110,6 +110,12 @@ public final class Quantities {
             } else if (factor >= previous) {
                 throw kind.refusal("each unit must be smaller than the one before it", text);
             }
+            if (kind.equals(DURATION) && at == 0 && term.group(2).equals("M")) {
+                ForeignText.logger(Quantities.class)
+                        .warn(
+                                "M in the duration {} means minutes, not months; write m for minutes, or d for days",
+                                quoted(text));
+            }
             previous = factor;
             sum = sum.add(times(term.group(1), factor));
         }

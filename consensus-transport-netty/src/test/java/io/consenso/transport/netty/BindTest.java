@@ -37,6 +37,20 @@ class BindTest {
     private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @Test
+    void warnsOfTwoMembersAtOneAddress() throws IOException {
+        try (LogCapture lines = new LogCapture();
+                ServerSocket shared = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), shared.getLocalPort());
+            var own = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+            NettyTransport.bind(
+                            PeerId.of("a"),
+                            Map.of(PeerId.of("a"), own, PeerId.of("b"), address, PeerId.of("c"), address))
+                    .close();
+            assertThat(lines.warnings("a")).anyMatch(line -> line.contains("b and c have the same address"));
+        }
+    }
+
+    @Test
     void aBudgetThatCutsOutboundBytesMaxIsReported() throws IOException {
         NettyOptions.Builder options = NettyOptions.builder(A, Map.of(A, ANY));
         try (LogCapture log = new LogCapture();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty.internal.connection;
 
+import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.spi.BudgetCut;
@@ -21,8 +22,11 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -51,6 +55,7 @@ public record Endpoint(
     /** Returns the state of a new transport. It uses TLS if there are keys. */
     public static Endpoint of(NettyOptions options, Optional<TlsFiles.Source> keys) throws IOException {
         RateLimitedLog log = new RateLimitedLog(options.self());
+        warnOfSharedAddresses(options, log);
         Optional<Tls> tls = keys.isPresent() ? Optional.of(new Tls(options, keys.get(), log)) : Optional.empty();
         Receivers receivers = new Receivers(log);
         // With "true", a closed group also closes every channel that is added later.
@@ -78,6 +83,20 @@ public record Endpoint(
                 .filter(peer -> !peer.equals(options.self()))
                 .forEach(endpoint::link);
         return endpoint;
+    }
+
+    private static void warnOfSharedAddresses(NettyOptions options, RateLimitedLog log) {
+        Map<String, PeerId> owners = new HashMap<>();
+        new TreeMap<>(options.peers()).forEach((peer, address) -> {
+            String text = Addresses.format(address).toLowerCase(Locale.ROOT);
+            PeerId other = owners.putIfAbsent(text, peer);
+            if (other != null && address.getPort() != 0 && !options.isClient()) {
+                log.warn(
+                        "address " + text,
+                        other + " and " + peer + " have the same address " + text
+                                + ", so only one of them can be reached");
+            }
+        });
     }
 
     /** Reports an {@code outboundBytesMax} that is not the default, and more than the budget gives to one peer. */
