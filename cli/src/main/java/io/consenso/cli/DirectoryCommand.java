@@ -90,7 +90,7 @@ abstract class DirectoryCommand extends PrintingCommand {
     static final class Dump extends DirectoryCommand {
         private static final int SHOWN_BYTES = 40;
 
-        @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
+        @Option(names = "--group", paramLabel = "NAME", description = "The name of the group, if there are several.")
         private String group;
 
         @Option(names = "--from", paramLabel = "INDEX", description = "The first entry to print.")
@@ -101,7 +101,9 @@ abstract class DirectoryCommand extends PrintingCommand {
         @Override
         public Integer call() throws IOException {
             try (ReadOnlyStorage storage = open()) {
-                new StoredPartitions(storage).requireOneGroup(group, "");
+                StoredPartitions stored = new StoredPartitions(storage);
+                group = group != null ? group : ReadingCommand.onlyName(stored.groups());
+                stored.requireOneGroup(group, "");
                 new StoredGroup(storage, group).forEach(from, this::printEntry);
             }
             return 0;

@@ -7,7 +7,6 @@ import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Words;
-import io.consenso.cli.internal.PartitionName;
 import io.consenso.cli.internal.PartitionsBackup;
 import io.consenso.cli.internal.RemotePartitions;
 import io.consenso.cli.internal.Target;
@@ -39,8 +38,7 @@ abstract class GroupCommand extends RemoteCommand {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description =
-                    "The name of the group or of the partitions. Required, unless the node has only partitions of one name.")
+            description = "The name of the group or of the partitions, if there are several.")
     private String group;
 
     record MemberRow(String id, String kind, String address) {}
@@ -50,22 +48,21 @@ abstract class GroupCommand extends RemoteCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (NettyTransport transport = connect();
-                Target target = Target.find(transport, group != null ? group : onlySet(transport), clientOptions())) {
+                Target target = Target.find(transport, group != null ? group : onlyName(transport), clientOptions())) {
             return target.partitions().isPresent()
                     ? runOnAll(target.partitions().orElseThrow())
                     : run(target.admin());
         }
     }
 
-    private String onlySet(NettyTransport transport) {
+    private String onlyName(NettyTransport transport) {
         Set<String> groups = Client.groups(transport, clientOptions())
                 .exceptionally(failure -> new TreeSet<>())
                 .join();
-        return PartitionName.onlySetOf(groups)
-                .orElseThrow(() -> new IllegalArgumentException("Missing required option: '--group=NAME'"
-                        + (groups.isEmpty()
-                                ? "; and no node at these addresses lists its groups"
-                                : "; the groups are " + ReadingCommand.namesOf(groups))));
+        ReadingCommand.require(
+                !groups.isEmpty(),
+                "Missing required option: '--group=NAME'; and no node at these addresses lists its groups");
+        return ReadingCommand.onlyName(groups);
     }
 
     /** Runs the command for all partitions. Those that change the members have nothing to do. */

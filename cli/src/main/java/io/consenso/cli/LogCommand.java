@@ -65,6 +65,9 @@ final class LogCommand extends ReadingCommand {
     @Option(names = "--grep", paramLabel = "TEXT", description = "Prints only the commands that contain this text.")
     private String grep;
 
+    @Option(names = "--all", description = "Also prints the entries for timers, versions and migrations.")
+    private boolean includesAll;
+
     @Option(
             names = {"-f", "--follow"},
             description = "Waits for new commands.")
@@ -90,6 +93,9 @@ final class LogCommand extends ReadingCommand {
         require(
                 since.isIndex() ? since.index() <= until.index() : since.timeMillis() <= until.timeMillis(),
                 "--since is later than --until");
+        if (since.isTime() && since.timeMillis() > System.currentTimeMillis()) {
+            warn("--since means " + since + ", which is in the future; give an earlier date, or an age such as 4h");
+        }
         if (archive != null) {
             printArchived();
         } else if (data != null) {
@@ -156,7 +162,10 @@ final class LogCommand extends ReadingCommand {
     }
 
     private GroupLog log(String name, LogSource source, long committedIndex) {
-        return new GroupLog(name, new CommandReader(source, since, until, new Notices(name)), committedIndex);
+        return new GroupLog(
+                name,
+                new CommandReader(source, since, until, new Notices(name)).includingAll(includesAll),
+                committedIndex);
     }
 
     private Optional<String> lack(List<String> selected, String place) {

@@ -42,6 +42,11 @@ abstract class PrintingCommand implements Callable<Integer> {
         return 0;
     }
 
+    /** Prints a line on standard error. */
+    void warn(String text) {
+        spec.commandLine().getErr().println(spec.root().name() + ": " + ForeignText.line(text));
+    }
+
     /** Clears the screen, if text goes to a terminal. */
     void clearScreen() {
         if (!isJson && Ansi.AUTO.enabled()) {

@@ -117,7 +117,7 @@ abstract class ReadingCommand extends RemoteCommand {
                 .toList();
     }
 
-    private static String onlyName(Collection<String> groups) {
+    static String onlyName(Collection<String> groups) {
         List<String> names = namesOf(groups);
         require(names.size() == 1, "Missing required option: '--group=NAME'; the groups are " + names);
         return names.get(0);

@@ -114,6 +114,12 @@ class LogCommandTest {
                 .contains("no json");
         assertThat(nodes.run(0, log + " --until=" + lines.get(0)[0])).hasLineCount(1);
         assertThat(nodes.run(0, log + " --since=latest")).isEmpty();
+        assertThat(nodes.run(0, log + " --since=2999-01-01")).hasLineCount(1).contains("in the future");
+        assertThat(nodes.run(0, log + " --since=99999")).hasLineCount(1).contains("after the end of the log");
+        assertThat(nodes.run(0, log + " --all"))
+                .containsOnlyOnce("(version) application 1")
+                .contains("no json");
+        assertThat(nodes.run(0, log + " --all --json")).contains("\"kind\":\"version\"");
         assertThat(nodes.run(2, log + " --group=h")).contains("no group 'h', but [g]");
     }
 
@@ -230,10 +236,20 @@ class LogCommandTest {
     }
 
     @Test
-    void aCommandThatNeedsTheGroupListsTheGroups() throws IOException {
+    void aCommandFindsTheOnlyGroupOrListsTheGroups() throws IOException {
+        try (Node node = node(network())) {
+            start(node, "first");
+            assertThat(nodes.run(0, "members @a")).contains("voter");
+        }
+        assertThat(nodes.run(0, "dump --data=DIR/a")).contains("first");
         try (Node node = node(network())) {
             start(node);
-            assertThat(nodes.run(2, "check @a")).containsPattern("--group=NAME'; the groups are \\[\\w+]");
+            node.replica("h")
+                    .engine(nodes.engine)
+                    .stateMachine(new NoState())
+                    .options(nodes.options.build())
+                    .start();
+            assertThat(nodes.run(2, "check @a")).contains("--group=NAME'; the groups are [g, h]");
         }
     }
 

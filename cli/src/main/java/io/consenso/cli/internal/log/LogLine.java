@@ -25,7 +25,7 @@ public record LogLine(GroupLog log, LoggedCommand command) {
     }
 
     private String content() {
-        return (command.isUpdate() ? "update: " : "")
+        return command.kind().map(kind -> "(" + kind + ") ").orElse(command.isUpdate() ? "update: " : "")
                 + ShownBytes.of(command.payload()).text()
                 + command.decision()
                         .map(value -> "  decision: " + ShownBytes.of(value).text())
@@ -39,6 +39,12 @@ public record LogLine(GroupLog log, LoggedCommand command) {
         row.put("group", log.group());
         row.put("index", command.index());
         row.put("time", Moment.format(command.timeMillis()));
+        if (command.kind().isPresent()) {
+            row.put("confirmed", isCommitted());
+            row.put("kind", command.kind().get());
+            row.put("description", command.payload().toUtf8());
+            return row;
+        }
         row.put("session", command.session());
         row.put("sequence", command.sequence());
         row.put("confirmed", isCommitted());

@@ -9,12 +9,16 @@ import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.runtime.internal.history.store.RecordedHistory;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.LogPage;
+import io.consenso.runtime.proto.MigrationPart;
 import io.consenso.runtime.proto.SessionCheckpoint;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,8 @@ public final class CommandReader {
     private final Queue<ByteString> entries = new ArrayDeque<>();
     private final Queue<LoggedCommand> commands = new ArrayDeque<>();
     private Moment since;
+    private boolean includesAll;
+    private Version version = Version.FIRST;
 
     /** The last entry that was read, or -1 until the beginning is chosen. */
     private long index = -1;
@@ -51,16 +57,22 @@ public final class CommandReader {
         this.notices = notices;
     }
 
+    /** Sets whether {@link #next} also returns the entries for timers, checks, versions and migrations. */
+    public CommandReader includingAll(boolean all) {
+        includesAll = all;
+        return this;
+    }
+
     /** Lets {@link #next} read up to the present end of the log. */
     public void findEnd() throws IOException {
         end = Math.min(source.end(notices), until.index());
         if (since.equals(Moment.LATEST)) {
             since = Moment.ofIndex(end + 1);
+        } else if (index < 0 && since.isIndex() && since.index() > end) {
+            notices.note(since + " is after the end of the log, which is entry " + end);
         }
         if (index < 0) {
-            Optional<RecordedHistory.Snapshot> before = source.snapshots().stream()
-                    .filter(snapshot -> isEarly(snapshot.index(), snapshot.timeMillis()))
-                    .reduce((older, newer) -> newer);
+            Optional<RecordedHistory.Snapshot> before = snapshotBefore();
             restore(
                     before.isPresent()
                             ? read(before.get())
@@ -68,6 +80,17 @@ public final class CommandReader {
                                     .setHeader(SnapshotHeader.newBuilder().setNextSession(1))
                                     .build());
         }
+    }
+
+    private Optional<RecordedHistory.Snapshot> snapshotBefore() throws IOException {
+        List<RecordedHistory.Snapshot> early = source.snapshots().stream()
+                .filter(snapshot -> isEarly(snapshot.index(), snapshot.timeMillis()))
+                .toList();
+        // Versions and migrations leave the log time as it is, so the last of these snapshots may contain wanted ones.
+        return early.stream()
+                .filter(snapshot -> !(includesAll && since.isTime())
+                        || snapshot.timeMillis() < early.get(early.size() - 1).timeMillis())
+                .reduce((older, newer) -> newer);
     }
 
     private boolean isEarly(long entry, long atMillis) {
@@ -97,6 +120,9 @@ public final class CommandReader {
     private void restore(SessionCheckpoint snapshot) {
         sessions = new KnownSessions(snapshot.getHeader());
         index = snapshot.getIndex();
+        version = snapshot.getHeader().hasVersion()
+                ? EntryCodec.fromProto(snapshot.getHeader().getVersion())
+                : Version.FIRST;
         timeMillis = snapshot.getHeader().getTimeMillis();
         ahead = null;
     }
@@ -153,6 +179,38 @@ public final class CommandReader {
             timeMillis = batch.logMillisAfter(timeMillis);
             boolean isWanted = !isEarly(index, timeMillis) && timeMillis <= until.timeMillis();
             deduplicator.apply(index, timeMillis, batch, isWanted ? commands::add : command -> {});
+            if (includesAll && batch.blocks().isEmpty()) {
+                describe(Headers.parse(Bytes.wrap(payload.toByteArray()), EntryHeader.parser())
+                        .header());
+            }
+        }
+    }
+
+    private void describe(EntryHeader header) {
+        if (header.hasMigration()) {
+            MigrationPart part = header.getMigration();
+            String rows = part.getBase() == index - 1
+                    ? part.getRows() + " rows, " + part.getRowsLeft() + " left"
+                    : "outdated part";
+            add(
+                    header,
+                    "migration",
+                    "to version " + part.getVersion() + ", " + (part.hasProblem() ? part.getProblem() : rows));
+        } else if (header.hasVersion()) {
+            Version logged = EntryCodec.fromProto(header.getVersion());
+            if (logged.library() > version.library() || logged.application() > version.application()) {
+                version = logged;
+                add(header, "version", "application " + logged.application() + ", library " + logged.library());
+            }
+        } else if (header.getTimeMillis() > 0) {
+            add(header, header.getCheck() ? "check" : "timers", "fires the timers that are due");
+        }
+    }
+
+    private void add(EntryHeader header, String kind, String description) {
+        long millis = Math.max(timeMillis, Math.max(header.getTimeMillis(), header.getAppendedMillis()));
+        if (!isEarly(index, millis) && millis <= until.timeMillis()) {
+            commands.add(LoggedCommand.ofGroup(index, millis, kind, description));
         }
     }
 

@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command that a group has applied.
+ * A command that a group has applied, or an entry that the group has logged by itself.
  *
  * @param timeMillis the log time that the state machine saw
  * @param payload the command, or the update in passive replication
  * @param decision present in semi-active replication
  * @param rejection present if the leader rejected the command before it logged it
+ * @param kind present for an entry of the group itself, which the payload describes
  */
 public record LoggedCommand(
         long index,
@@ -28,7 +29,20 @@ public record LoggedCommand(
         Bytes payload,
         boolean isUpdate,
         Optional<Bytes> decision,
-        Optional<String> rejection) {
+        Optional<String> rejection,
+        Optional<String> kind) {
+    static LoggedCommand ofGroup(long index, long timeMillis, String kind, String description) {
+        return new LoggedCommand(
+                index,
+                timeMillis,
+                0,
+                0,
+                Bytes.ofUtf8(description),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(kind));
+    }
 
     /** Decodes all commands of a block, including repetitions. */
     static List<LoggedCommand> allOf(long index, long timeMillis, Style style, CommandBlock block)
@@ -47,7 +61,8 @@ public record LoggedCommand(
                     payload,
                     style == Style.PASSIVE,
                     style == Style.SEMI_ACTIVE && !isRejected ? Optional.of(companion) : Optional.empty(),
-                    isRejected ? Optional.of(companion.toUtf8()) : Optional.empty()));
+                    isRejected ? Optional.of(companion.toUtf8()) : Optional.empty(),
+                    Optional.empty()));
         }
         return commands;
     }

@@ -15,6 +15,8 @@ import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import io.consenso.tests.runtime.fixture.ClusterTest;
+import io.consenso.tests.runtime.fixture.GroupEntries;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +95,27 @@ class ConsumerInMigrationTest extends ClusterTest<ConsumerInMigrationTest.Rows> 
         var group = replica.typed(cluster.machine(peer).schema());
         node(peer).run(() -> group.consume("outbox", event -> handled.add(event.value())));
         return replica;
+    }
+
+    @Test
+    void theLogShowsTheMigrationOfAnIdleGroupAtItsRealTime() throws IOException {
+        PeerId peer = start(1, 1);
+        cluster.await(send(peer, "row"), SOON);
+        run(2_000);
+        long millis = node(peer).host().wallMillis();
+        version = 2;
+        cluster.options(options.version(2).build());
+        Replica replica = restartAndConsume(peer);
+        runUntil(() -> replica.status().version().application() == 2);
+        var unused = checkpoint(peer);
+        List<String> lines = GroupEntries.since(millis, node(peer).storage(), GROUP);
+        assertThat(lines.get(0)).startsWith("version: application 2");
+        assertThat(lines.stream()
+                        .skip(1)
+                        .mapToInt(line ->
+                                Integer.parseInt(line.replaceFirst("migration: to version 2, (\\d+) rows.*", "$1")))
+                        .sum())
+                .isEqualTo(ROWS);
     }
 
     @Test
