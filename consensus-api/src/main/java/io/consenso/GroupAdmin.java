@@ -79,6 +79,18 @@ public interface GroupAdmin {
     }
 
     /**
+     * Lets a {@linkplain GroupCalls#consume named consumer} continue after the event for which its handler throws. The
+     * future completes when the group has stored the new position. The call is refused unless the handler on the leader
+     * fails at exactly this event, so it is safe to repeat after {@link ConsensusException.OutcomeUnknown}.
+     *
+     * @param event the {@link FeedEvent#next} of the event, which the advice of the leader also names
+     */
+    default CompletableFuture<Void> skipEvent(String consumer, EventPosition event) {
+        return CompletableFuture.failedFuture(new ConsensusException.NotSupported(
+                getClass().getName() + " does not implement skipEvent(consumer, event)"));
+    }
+
+    /**
      * Raises the version of the group to that of its builds, which ends the way back to a former build. Only a group with
      * the option {@code autoRaiseVersion(false)} needs this call. The future completes with the version when the log has
      * it, also if it had it before. If the version has a migration, it takes effect when that has ended.

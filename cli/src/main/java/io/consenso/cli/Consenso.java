@@ -37,6 +37,8 @@ import picocli.CommandLine.Command;
             RaiseVersionCommand.class,
             MovesCommand.Pause.class,
             MovesCommand.Resume.class,
+            EventCommand.Show.class,
+            EventCommand.Skip.class,
             GroupCommand.RemoveConsumer.class,
             GroupCommand.Snapshot.class,
             GroupCommand.TakeBackup.class,

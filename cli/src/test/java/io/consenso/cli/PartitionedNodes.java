@@ -9,6 +9,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.client.ClientOptions;
@@ -39,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -55,6 +57,7 @@ final class PartitionedNodes implements AutoCloseable {
     UnaryOperator<Transport> wrapper = transport -> transport;
     EngineFactory<?> engine = Raft.engine();
     final ReplicaOptions.Builder options = ReplicaOptions.builder();
+    Supplier<ReplicatedState> machine = Lines::new;
     int exitCode;
 
     private final Path directory;
@@ -129,7 +132,7 @@ final class PartitionedNodes implements AutoCloseable {
                         .copies(copies)
                         .zone("zone-" + id)
                         .engine(engine)
-                        .stateMachine(partition -> new Lines())
+                        .stateMachine(partition -> machine.get())
                         .options(
                                 options.servesClients(true).requestTimeout(LONG).build())
                         .autopilot(AutopilotOptions.defaults().withInterval(interval))

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Timeout(120)
 class RemoveConsumerTest {
-    private static final Schema<String, String, String, String> SCHEMA =
+    static final Schema<String, String, String, String> SCHEMA =
             Schema.of(Codec.UTF8, Codec.UTF8).withQueries(Codec.UTF8).withEvents(Codec.UTF8);
 
     private final String address;
@@ -45,7 +45,7 @@ class RemoveConsumerTest {
         }
     }
 
-    private static final class Echo extends TypedStateMachine<String, String, String, String> {
+    static final class Echo extends TypedStateMachine<String, String, String, String> {
         Echo() {
             super(SCHEMA);
         }

@@ -5,6 +5,7 @@ package io.consenso.client;
 import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
 import io.consenso.Divergence;
+import io.consenso.EventPosition;
 import io.consenso.ForeignText;
 import io.consenso.GroupAdmin;
 import io.consenso.GroupIdentity;
@@ -16,6 +17,7 @@ import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.BackupWriter;
+import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
@@ -25,6 +27,7 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.InspectRequest;
 import io.consenso.runtime.proto.MemberReport;
+import io.consenso.runtime.proto.SkipEvent;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import java.io.IOException;
@@ -148,6 +151,14 @@ public final class Admin implements GroupAdmin {
         CompletableFuture<String> removed = client.call(
                 ClientFrame.newRequest().setRemoveConsumer(name), FallbackTarget.TO_LEADER, timeout, answer -> name);
         return MappedFuture.of(removed, ignored -> null);
+    }
+
+    @Override
+    public CompletableFuture<Void> skipEvent(String consumer, EventPosition event) {
+        SkipEvent.Builder skip = SkipEvent.newBuilder().setConsumer(consumer).setNext(Place.encode(event));
+        CompletableFuture<EventPosition> skipped = client.call(
+                ClientFrame.newRequest().setSkipEvent(skip), FallbackTarget.TO_LEADER, timeout, answer -> event);
+        return MappedFuture.of(skipped, ignored -> null);
     }
 
     @Override

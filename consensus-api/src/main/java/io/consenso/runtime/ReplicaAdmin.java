@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
 import io.consenso.ForeignText;
 import io.consenso.GroupAdmin;
 import io.consenso.MappedFuture;
@@ -10,6 +11,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -17,6 +19,7 @@ import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.SkipEvent;
 import io.consenso.spi.Surroundings;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -64,6 +67,13 @@ public final class ReplicaAdmin implements GroupAdmin {
     @Override
     public CompletableFuture<Void> removeConsumer(String name) {
         return call(ClientFrame.newRequest().setRemoveConsumer(name), reply -> null);
+    }
+
+    @Override
+    public CompletableFuture<Void> skipEvent(String consumer, EventPosition event) {
+        Surroundings.requireStack();
+        SkipEvent.Builder skip = SkipEvent.newBuilder().setConsumer(consumer).setNext(Place.encode(event));
+        return call(ClientFrame.newRequest().setSkipEvent(skip), reply -> null);
     }
 
     @Override

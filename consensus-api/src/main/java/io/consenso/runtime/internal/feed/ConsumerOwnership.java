@@ -100,6 +100,11 @@ final class ConsumerOwnership {
         }
     }
 
+    /** Returns whether the group has stored the last handled place. */
+    boolean isStored() {
+        return unstored.isEmpty();
+    }
+
     private void propose(boolean isUrgent) {
         ConsumerChange.Builder change =
                 ConsumerChange.newBuilder().setName(name).setRunner(runner);

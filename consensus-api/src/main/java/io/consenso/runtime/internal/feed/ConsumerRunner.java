@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.feed;
 
+import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
@@ -12,6 +13,7 @@ import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.FailedEvent;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -38,14 +41,21 @@ final class ConsumerRunner {
     private final Host.Lane lane;
     private final Surroundings surroundings = Surroundings.capture();
     private final AtomicBoolean isSignalled = new AtomicBoolean();
+    private final AtomicReference<@Nullable Skip> requested = new AtomicReference<>();
     private volatile long callBeganNanos = NO_CALL;
     private volatile @Nullable Failure failure;
 
     /** Null unless this replica leads. Lane only. */
     private @Nullable Delivery delivery;
 
-    /** Why the next step has failed, and how often. */
-    private record Failure(String text, boolean isLoss, long count) {}
+    /** Why the next step has failed, and how often. It has an event if the handler has thrown for that. */
+    private record Failure(
+            String text,
+            boolean isLoss,
+            long count,
+            @Nullable FeedEvent<Bytes> event) {}
+
+    private record Skip(EventPosition event, CompletableFuture<EventPosition> done) {}
 
     ConsumerRunner(ReplicaContext context, Consumers consumers, Feed feed, String name, FeedHandler<Bytes> handler) {
         this.context = context;
@@ -78,7 +88,61 @@ final class ConsumerRunner {
         long began = callBeganNanos;
         return began != NO_CALL && context.host().nanoTime() - began > HANGING.toNanos()
                 ? Optional.of("has been in its handler for more than " + HANGING.toSeconds() + " s")
-                : Optional.ofNullable(failure).map(Failure::text);
+                : Optional.ofNullable(failure)
+                        .map(last -> last.text() + (last.event() == null ? "" : "; see consenso show-event " + name));
+    }
+
+    /** Any thread. */
+    FailedEvent failedEvent() {
+        Failure last = failure;
+        if (last == null || last.event() == null) {
+            return FailedEvent.getDefaultInstance();
+        }
+        Bytes value = last.event().value();
+        int shown = Math.min(value.length(), context.transport().frameBytesMax() / 2);
+        return FailedEvent.newBuilder()
+                .setPosition(last.event().next().toString())
+                .setValue(ByteString.copyFrom(value.asByteBuffer(), shown))
+                .setLength(value.length())
+                .setCause(last.text())
+                .build();
+    }
+
+    /** Asks the lane to skip an event. The request outlasts its timeout, because an attempt may take longer. Any thread. */
+    CompletableFuture<EventPosition> skip(EventPosition event) {
+        if (!failsAt(event)) {
+            throw refusal(event);
+        }
+        Skip skip = new Skip(event, new CompletableFuture<>());
+        Skip earlier = requested.get();
+        if ((earlier != null && !earlier.done().isDone()) || !requested.compareAndSet(earlier, skip)) {
+            throw new ConsensusException.ChangeRefused("the consumer " + name + " is already skipping an event");
+        }
+        context.callbacks().failAfter(context.options().requestTimeout(), skip.done());
+        signal();
+        return skip.done();
+    }
+
+    /** Also compares the history, because other partitions and restored groups have the same indexes. */
+    private boolean failsAt(EventPosition event) {
+        Failure last = failure;
+        return last != null && last.event() != null && last.event().next().equals(event);
+    }
+
+    private ConsensusException refusal(EventPosition event) {
+        return new ConsensusException.ChangeRefused(
+                "the consumer " + name + " does not fail at " + event + ", so nothing is skipped"
+                        + problem().map(text -> "; it " + text).orElse(""));
+    }
+
+    /** Decides between two calls of the handler, so an attempt that succeeds meanwhile wins. */
+    private void takeSkip() {
+        Skip skip = requested.getAndSet(null);
+        if (skip != null && delivery != null && failsAt(skip.event())) {
+            delivery.skip(skip);
+        } else if (skip != null) {
+            context.callbacks().fail(skip.done(), refusal(skip.event()));
+        }
     }
 
     private void run() {
@@ -88,6 +152,7 @@ final class ConsumerRunner {
 
     /** Returns false if it must wait for a signal. */
     private boolean step() {
+        takeSkip();
         Delivery current = delivery;
         if (current == null) {
             long leadership = consumers.leadership();
@@ -120,13 +185,34 @@ final class ConsumerRunner {
         private @Nullable CompletableFuture<FeedPage> reading;
         private @Nullable FeedEvent<Bytes> unhandled;
         private boolean isPausing;
+        private long pauses;
+
+        /** Later events wait until the group has stored it. */
+        private @Nullable Skip unstoredSkip;
 
         Delivery(ConsumerOwnership ownership) {
             this.ownership = ownership;
         }
 
+        void skip(Skip skip) {
+            LOG.warn(
+                    "{}: the consumer {} skips the event before {} at the request of an administrator",
+                    context.name(),
+                    name,
+                    skip.event());
+            unstoredSkip = skip;
+            isPausing = false;
+            advanceTo(skip.event());
+            consumers.pending().flush();
+        }
+
         boolean step() {
-            if (isPausing) {
+            Skip skip = unstoredSkip;
+            if (skip != null && ownership.isStored()) {
+                unstoredSkip = null;
+                context.callbacks().complete(() -> skip.done().complete(skip.event()));
+            }
+            if (isPausing || unstoredSkip != null) {
                 return false;
             } else if (unhandled == null && events.hasNext()) {
                 events.next();
@@ -149,10 +235,14 @@ final class ConsumerRunner {
                 pause("fails at the event before " + event.next() + ", and tries it again", thrown, false);
                 return false;
             }
+            advanceTo(event.next());
+            return true;
+        }
+
+        private void advanceTo(EventPosition next) {
             unhandled = null;
             succeeded();
-            ownership.handled(Place.of(event.next()));
-            return true;
+            ownership.handled(Place.of(next));
         }
 
         private boolean loadNextPage() {
@@ -233,14 +323,18 @@ final class ConsumerRunner {
         private void pause(String what, Throwable cause, boolean isLoss) {
             Failure before = failure;
             long count = before == null || before.isLoss() != isLoss ? 1 : before.count() + 1;
-            failure = new Failure(what + ": " + ForeignText.line(cause.toString()), isLoss, count);
+            failure = new Failure(what + ": " + ForeignText.line(cause.toString()), isLoss, count, unhandled);
             if (Long.bitCount(count) == 1) {
                 LOG.error("{}: the consumer {} {} (attempt {})", context.name(), name, what, count, cause);
             }
             isPausing = true;
+            long pause = ++pauses;
             lane.after(retry.pauseNanos(), () -> {
-                isPausing = false;
-                run();
+                // A skip may have ended this pause, and another one may have begun.
+                if (pause == pauses) {
+                    isPausing = false;
+                    run();
+                }
             });
             retry.grow();
         }
@@ -254,6 +348,13 @@ final class ConsumerRunner {
         }
 
         void end() {
+            if (unstoredSkip != null) {
+                context.callbacks()
+                        .fail(
+                                unstoredSkip.done(),
+                                new ConsensusException.OutcomeUnknown(
+                                        "the leader has changed during the skip; repeat it"));
+            }
             if (reading != null) {
                 reading.cancel(false);
             }

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.feed;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
 import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.Version;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * leader runs them all. Thread-safe. Reading takes no lock, because virtual threads check the health.
  */
 public final class Consumers implements StatePart {
+    /** The topic under which an administrator asks for {@link #failedEvent}. */
+    public static final String FAILURE = "feed/failure";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final int SHOWN_MAX = 3;
 
@@ -125,6 +130,32 @@ public final class Consumers implements StatePart {
         pending.add(ConsumerChange.newBuilder().setName(name).setRemove(true).build());
         pending.flush();
         return done;
+    }
+
+    /** Returns an encoded {@code FailedEvent}, on the leader. */
+    public CompletableFuture<Bytes> failedEvent(String name) {
+        return withRunner(
+                name,
+                runner -> CompletableFuture.completedFuture(
+                        Bytes.wrap(runner.failedEvent().toByteArray())));
+    }
+
+    /** Skips an event on the leader; see {@code GroupAdmin.skipEvent}. Throws if it is refused at once. */
+    public CompletableFuture<EventPosition> skip(String name, EventPosition event) {
+        return withRunner(name, runner -> runner.skip(event));
+    }
+
+    private <T> CompletableFuture<T> withRunner(String name, Function<ConsumerRunner, CompletableFuture<T>> action) {
+        requireName(name);
+        ConsumerRunner runner = runners.get(name);
+        if (leadership() == 0) {
+            return CompletableFuture.failedFuture(
+                    new ConsensusException.NotLeader("only the leader runs consumers", Optional.empty()));
+        } else if (runner == null) {
+            throw new ConsensusException.ChangeRefused(
+                    "the leader runs no consumer " + name + ", only " + runners.keySet());
+        }
+        return action.apply(runner);
     }
 
     /** Sets the epoch in which this replica leads, or 0. Loop lane. */

@@ -14,6 +14,7 @@ import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
+import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
@@ -55,6 +56,11 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                         .thenApply(done -> ClientReply.newBuilder());
             case REMOVE_CONSUMER ->
                 replica.removeConsumer(request.getRemoveConsumer()).thenApply(name -> ClientReply.newBuilder());
+            case SKIP_EVENT ->
+                replica.skipEvent(
+                                request.getSkipEvent().getConsumer(),
+                                Place.decode(request.getSkipEvent().getNext()))
+                        .thenApply(event -> ClientReply.newBuilder());
             case RAISE_VERSION ->
                 replica.raiseVersion()
                         .thenApply(raised -> ClientReply.newBuilder().setVersion(EntryCodec.toProto(raised)));

@@ -53,6 +53,9 @@ public interface ServedReplica {
     /** Removes a named consumer on the leader, and returns its name. */
     CompletableFuture<String> removeConsumer(String name);
 
+    /** Skips the event at which a consumer fails on the leader, and returns its position. */
+    CompletableFuture<EventPosition> skipEvent(String consumer, EventPosition event);
+
     /** Logs a check of the state on the leader, and returns its index. */
     CompletableFuture<Long> check();
 

@@ -34,6 +34,7 @@ import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Proposals;
 import io.consenso.runtime.internal.core.request.Read;
+import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.internal.history.commandlog.LogServer;
@@ -230,6 +231,11 @@ public final class RunningReplica implements ServedReplica {
     }
 
     @Override
+    public CompletableFuture<EventPosition> skipEvent(String consumer, EventPosition event) {
+        return features.effects.consumers().skip(consumer, event);
+    }
+
+    @Override
     public CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
         return reads.readFeed(from, bytesMax, untilNanos);
     }
@@ -271,6 +277,7 @@ public final class RunningReplica implements ServedReplica {
         return switch (topic) {
             case LogServer.ENTRIES -> parts.logServer.entriesAfter(question.toLong());
             case LogServer.SESSIONS -> parts.logServer.sessions();
+            case Consumers.FAILURE -> features.effects.consumers().failedEvent(question.toUtf8());
             case StateQuestions.TABLES, StateQuestions.TIMERS -> reads.inspect(topic, question);
             default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
         };

@@ -64,6 +64,7 @@ public record ClientFrame(ClientRequest request, Bytes query) {
                 || request.hasTransferTo()
                 || request.hasReplaceStorage()
                 || request.hasRemoveConsumer()
+                || request.hasSkipEvent()
                 || request.hasRaiseVersion();
     }
 

@@ -7,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
 import io.consenso.EventsLostException;
 import io.consenso.FeedEvent;
 import io.consenso.FeedHandler;
+import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.Backup;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
+import io.consenso.tests.runtime.fixture.GroupEntries;
 import io.consenso.tests.runtime.fixture.Restores;
 import io.consenso.tests.runtime.fixture.Warnings;
 import java.io.ByteArrayInputStream;
@@ -24,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -151,6 +155,17 @@ class NamedConsumerTest extends NotesTest {
     }
 
     @Test
+    void theLogShowsTheEntryOfATimerButNoPositions() throws IOException {
+        PeerId leader = startConsuming(3);
+        long millis = node(leader).host().wallMillis();
+        execute(leader, "in 500 a note 0");
+        run(2_000);
+        assertThat(texts()).containsExactly("0");
+        assertThat(GroupEntries.since(millis, node(leader).storage(), GROUP))
+                .containsExactly("timers: fires the timers that are due");
+    }
+
+    @Test
     void aLeaderThatClosesStoresItsPosition() {
         PeerId leader = startConsuming(3);
         run(1_000);
@@ -224,6 +239,98 @@ class NamedConsumerTest extends NotesTest {
         assertThat(texts()).isEqualTo(numbers(0, 4));
         assertThat(advice(leader)).isEmpty();
         assertThat(lag(leader)).isZero();
+    }
+
+    /** Emits the events 0 to 3, of which 1 and 2 always fail. */
+    private PeerId startStuck() {
+        PeerId leader = startConsuming(3);
+        before = (peer, text) -> assertThat(text).isNotIn("1", "2");
+        noteAtOnce(leader, 0, 4);
+        run(1_000);
+        return leader;
+    }
+
+    private EventPosition failing(PeerId leader) {
+        return EventPosition.parse(advice(leader).replaceFirst(".*? event before ([^,]+),.*", "$1"));
+    }
+
+    private CompletableFuture<Boolean> skip(PeerId via, EventPosition event) {
+        var admin = via.equals(REMOTE) ? client().admin() : replica(via).admin();
+        return node(via).call(() -> admin.skipEvent(NAME, event).thenApply(done -> true));
+    }
+
+    private void assertFails(CompletableFuture<?> call, Class<? extends ConsensusException> type) {
+        run(5_000);
+        assertThatThrownBy(() -> call.getNow(null)).hasCauseInstanceOf(type);
+    }
+
+    @Test
+    void aSkipDropsOnlyTheNamedEventAndSurvivesTheLeader() {
+        PeerId leader = startStuck();
+        EventPosition first = failing(leader);
+        EventPosition foreign = new EventPosition(Optional.of(new GroupIdentity(7, 0)), first.index(), first.ordinal());
+        assertFails(skip(leader, foreign), ConsensusException.ChangeRefused.class);
+        try (Warnings warnings = new Warnings()) {
+            cluster.await(skip(others(leader).get(0), first), SOON);
+            assertThat(warnings.take()).anyMatch(line -> line.contains("skips the event before " + first));
+        }
+        node(leader).crash();
+        run(5_000);
+        PeerId next = cluster.awaitLeader(SOON);
+        assertFails(skip(next, first), ConsensusException.ChangeRefused.class);
+        assertThat(texts()).containsExactly("0");
+        cluster.await(skip(REMOTE, failing(next)), SOON);
+        run(300);
+        assertThat(texts()).containsExactly("0", "3");
+        assertThat(advice(next)).doesNotContain(NAME);
+    }
+
+    @Test
+    void twoSkipsAtOnceDropOneEvent() {
+        PeerId leader = startStuck();
+        var calls = List.of(skip(leader, failing(leader)), skip(leader, failing(leader)));
+        run(1_000);
+        assertThat(calls)
+                .allMatch(CompletableFuture::isDone)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSize(1);
+        before = (peer, text) -> {};
+        run(3_000);
+        assertThat(texts()).containsExactly("0", "2", "3");
+    }
+
+    @Test
+    void anAttemptThatSucceedsDuringASkipWins() {
+        PeerId leader = startStuck();
+        EventPosition first = failing(leader);
+        AtomicInteger attempts = new AtomicInteger();
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        before = (peer, text) -> {
+            if (text.equals("1")) {
+                calls.add(replica(peer).admin().skipEvent(NAME, first));
+                node(peer).takes(Duration.ofMillis(500));
+            } else {
+                assertThat(attempts.incrementAndGet()).isGreaterThan(2);
+            }
+        };
+        runUntil(() -> !calls.isEmpty());
+        assertFails(calls.get(0), ConsensusException.ChangeRefused.class);
+        assertThat(texts()).isEqualTo(numbers(0, 4));
+    }
+
+    @Test
+    void aSkipOnALeaderThatIsCutOffDeliversNothingAndCanBeRepeated() {
+        PeerId leader = startStuck();
+        before = (peer, text) -> assertThat(text).isNotEqualTo("1");
+        EventPosition first = failing(leader);
+        simulation.network().isolate(leader);
+        assertFails(skip(leader, first), ConsensusException.OutcomeUnknown.class);
+        assertThat(texts()).containsExactly("0");
+        simulation.network().heal();
+        run(2_000);
+        cluster.await(skip(leader, first), SOON);
+        run(300);
+        assertThat(texts()).containsExactly("0", "2", "3");
     }
 
     @Test
