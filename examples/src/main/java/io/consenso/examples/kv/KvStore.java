@@ -59,6 +59,7 @@ public final class KvStore implements StateMachine {
     private static final int FORMAT_WITH_EXPIRIES = 2;
     private static final int FORMAT_WITH_LIMIT = 3;
     private static final Reply NOT_A_COMMAND = Reply.error("not a command of this store");
+    private static final Reply NO_ROOM_IN_REPLY = Reply.longerThan(KvCommand.VALUE_BYTES_MAX);
     private static final Reply NOT_AN_INTEGER = Reply.error("value is not an integer or out of range");
 
     private final SnapshotMap map = new SnapshotMap();
@@ -94,9 +95,7 @@ public final class KvStore implements StateMachine {
     public Bytes apply(Command command) {
         lastIndex = command.index();
         nowMillis = command.timeMillis();
-        while (expiries.nextMillis() <= nowMillis) {
-            remove(expiries.nextKey());
-        }
+        removeExpired();
         try {
             KvCommand decoded = KvCommand.decode(command.payload());
             // Until the version rises, a member with an earlier build may apply this command, too.
@@ -161,9 +160,10 @@ public final class KvStore implements StateMachine {
     }
 
     private Reply run(KvCommand command) {
-        if (command.op().needsMemory() && limit.isExceeded()) {
-            return MemoryLimit.FULL;
-        }
+        return limit.isExceeded() && command.has(Op::needsMemory) ? MemoryLimit.FULL : execute(command);
+    }
+
+    private Reply execute(KvCommand command) {
         return switch (command.op()) {
             case GET -> bulkOrNil(map.get(command.arg(0)));
             case EXISTS ->
@@ -181,11 +181,18 @@ public final class KvStore implements StateMachine {
             case KEYS -> keys(command.arg(0));
             case SCAN ->
                 scan(command.arg(0), command.arg(1).toLong(), command.arg(2).toLong());
-            case SET -> set(command.args(), 0);
+            case SET -> set(command.args(), OptionalLong.empty());
+            case SET_KEEPING_TTL -> set(command.args(), expiries.of(command.key()));
             case SET_EXPIRING ->
-                set(
-                        command.args().subList(1, command.args().size()),
-                        command.arg(0).toLong());
+                setFor(
+                        command.arg(0).toLong(),
+                        command.args().subList(1, command.args().size()));
+            case SET_UNTIL ->
+                setUntil(
+                        command.arg(0).toLong(),
+                        command.args().subList(1, command.args().size()));
+            case TRANSACTION ->
+                command.args().size() > KvCommand.STEPS_MAX ? NOT_A_COMMAND : executeAll(command.steps());
             case EXPIRE -> expire(command.arg(0), command.arg(1).toLong(), 0);
             case EXPIRE_IF ->
                 expire(command.arg(0), command.arg(1).toLong(), command.arg(2).get(0));
@@ -206,6 +213,39 @@ public final class KvStore implements StateMachine {
             case LIMIT_BY_OPTION -> setLimit(limit::setByOption, command);
             case LIMIT_BY_DEFAULT -> setLimit(limit::setByDefault, command);
         };
+    }
+
+    /** As in Redis, a command that fails does not stop the others, and neither does the limit on the size. */
+    private Reply executeAll(List<KvCommand> steps) {
+        if (!steps.stream().allMatch(step -> step.op().canBeStep() && step.op().version() <= version)) {
+            return NOT_A_COMMAND;
+        }
+        List<Reply> replies = new ArrayList<>();
+        long roomBytes = KvCommand.VALUE_BYTES_MAX;
+        for (KvCommand step : steps) {
+            Reply reply = executeWithin(roomBytes, step);
+            roomBytes -= reply.size() - Reply.FRAMING_BYTES;
+            replies.add(reply);
+        }
+        return new Reply.Array(replies);
+    }
+
+    /** Refuses a write before it runs if the reply has no room for the old value, which would otherwise be lost. */
+    private Reply executeWithin(long roomBytes, KvCommand step) {
+        try {
+            if (!step.op().isRead()
+                    && step.valuesInReply() > 0
+                    && valueOrEmpty(step.key()).length() > roomBytes) {
+                return NO_ROOM_IN_REPLY;
+            }
+            Reply reply = execute(step);
+            return reply.size() - Reply.FRAMING_BYTES > roomBytes ? NO_ROOM_IN_REPLY : reply;
+        } catch (IndexOutOfBoundsException
+                | IllegalArgumentException
+                | IllegalStateException
+                | ArithmeticException malformed) {
+            return NOT_A_COMMAND;
+        }
     }
 
     private static Reply setLimit(LongConsumer setter, KvCommand command) {
@@ -262,6 +302,12 @@ public final class KvStore implements StateMachine {
         return new Reply.Int(1);
     }
 
+    private void removeExpired() {
+        while (expiries.nextMillis() <= nowMillis) {
+            remove(expiries.nextKey());
+        }
+    }
+
     private void expireAt(Bytes key, long millis) {
         awaitRoom();
         if (!expiries.put(key, millis)) {
@@ -286,20 +332,30 @@ public final class KvStore implements StateMachine {
         return new Reply.Int((end.getAsLong() - nowMillis + unitMillis / 2) / unitMillis);
     }
 
-    /** Sets a value and its time to live; 0 for none. */
-    private void replace(Bytes key, Bytes value, long millis) {
+    /** Sets a value and the time at which it expires. */
+    private void replace(Bytes key, Bytes value, OptionalLong endMillis) {
         put(key, value);
-        if (millis > 0) {
-            expireAt(key, nowMillis + millis);
+        if (endMillis.isPresent()) {
+            expireAt(key, endMillis.getAsLong());
         } else {
             persist(key);
         }
     }
 
-    private Reply set(List<Bytes> args, long millis) {
+    private Reply setFor(long millis, List<Bytes> args) {
+        return set(args, millis > 0 ? OptionalLong.of(nowMillis + millis) : OptionalLong.empty());
+    }
+
+    private Reply setUntil(long endMillis, List<Bytes> args) {
+        Reply reply = set(args, OptionalLong.of(endMillis));
+        removeExpired();
+        return reply;
+    }
+
+    private Reply set(List<Bytes> args, OptionalLong endMillis) {
         Bytes key = args.get(0);
         if (args.size() == 2) {
-            replace(key, args.get(1), millis);
+            replace(key, args.get(1), endMillis);
             return Reply.Status.OK;
         }
         SetMode mode = SetMode.decode(args.get(2));
@@ -311,7 +367,7 @@ public final class KvStore implements StateMachine {
             case EQUAL -> old != null && old.equals(args.get(3));
         };
         if (sets) {
-            replace(key, args.get(1), millis);
+            replace(key, args.get(1), endMillis);
         }
         if (mode.repliesOld()) {
             return bulkOrNil(old);
@@ -357,7 +413,7 @@ public final class KvStore implements StateMachine {
 
     private Reply setAll(List<Bytes> pairs) {
         for (int i = 0; i < pairs.size(); i += 2) {
-            replace(pairs.get(i), pairs.get(i + 1), 0);
+            replace(pairs.get(i), pairs.get(i + 1), OptionalLong.empty());
         }
         return Reply.Status.OK;
     }

@@ -100,7 +100,7 @@ final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--library-version",
             description = "Accept no newer formats than this version, so that the nodes can return to an older build.")
-    private int libraryVersion = ReplicaOptions.defaults().libraryVersion();
+    private Integer libraryVersion;
 
     @Option(
             names = "--supported-version",
@@ -233,7 +233,11 @@ final class NodeCommand implements Callable<Integer> {
         if (supportedVersion != null) {
             return supportedVersion;
         }
-        return libraryVersion < 3 ? 1 : KvCommand.VERSION;
+        if (libraryVersion == null) {
+            return KvCommand.VERSION;
+        }
+        // The oldest build with this version of the library supports these commands.
+        return libraryVersion < 3 ? 1 : libraryVersion <= 5 ? 2 : KvCommand.VERSION;
     }
 
     private static List<String> ids(List<String> lists) {
@@ -260,7 +264,7 @@ final class NodeCommand implements Callable<Integer> {
                         snapshotBytes == null ? defaults.snapshotBytes() : snapshotBytes,
                         defaults.snapshotInterval())
                 .version(version())
-                .libraryVersion(libraryVersion)
+                .libraryVersion(libraryVersion == null ? defaults.libraryVersion() : libraryVersion)
                 .compressSnapshots(compressSnapshots)
                 .servesClients(true)
                 .commandBytesMax(KvCommand.COMMAND_BYTES_MAX)

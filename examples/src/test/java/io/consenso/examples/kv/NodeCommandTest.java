@@ -80,6 +80,7 @@ class NodeCommandTest {
         assertThat(settings.node().connectionsMax()).isEqualTo(200);
         assertThat(settings.replica().version()).isEqualTo(KvCommand.VERSION);
         assertThat(settings("--library-version=2").replica().version()).isEqualTo(1);
+        assertThat(settings("--library-version=5").replica().version()).isEqualTo(2);
     }
 
     @Test

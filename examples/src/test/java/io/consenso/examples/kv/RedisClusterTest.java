@@ -128,6 +128,22 @@ class RedisClusterTest {
     }
 
     @Test
+    void aTransactionNeedsOneSlot() throws IOException {
+        String own = keyLedBy("a");
+        String foreign = keyLedBy("b");
+        String begin = "MULTI\nINCR " + own + "\n";
+        int port = nodes.port("a");
+        assertThat(RespClient.exchange(port, begin + "INCR " + foreign + "\nEXEC\n"))
+                .contains("-MOVED", "-EXECABORT");
+        assertThat(RespClient.exchange(port, begin + "FLUSHALL\nEXEC\n")).contains("not allowed", "-EXECABORT");
+        assertThat(RespClient.exchange(port, "ASKING\n" + begin + "INCR " + foreign + "\nEXEC\nGET " + foreign + "\n"))
+                .containsSubsequence("+QUEUED\r\n+QUEUED\r\n-CROSSSLOT", "-MOVED");
+        assertThat(RespClient.exchange(port, begin + "INCR {" + own + "}2\nEXEC\n"))
+                .endsWith("*2\r\n:1\r\n:1\r\n");
+        assertThat(jedis.type(foreign)).isEqualTo("none");
+    }
+
+    @Test
     void lettuceCombinesTheMasters() {
         var client = io.lettuce.core.cluster.RedisClusterClient.create(RedisURI.create(HOST, nodes.port("b")));
         try (StatefulRedisClusterConnection<String, String> connection = client.connect()) {

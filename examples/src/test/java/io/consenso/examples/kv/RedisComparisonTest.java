@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -86,7 +87,9 @@ class RedisComparisonTest {
                 false));
         long deadline = System.nanoTime() + 60_000_000_000L;
         while (!RespClient.exchange(port, "CONFIG SET maxmemory 0\n").equals("+OK\r\n")) {
-            assertThat(deadline - System.nanoTime()).as("time for version 2").isPositive();
+            assertThat(deadline - System.nanoTime())
+                    .as("time for the newest version")
+                    .isPositive();
             Thread.sleep(20);
         }
     }
@@ -112,8 +115,10 @@ class RedisComparisonTest {
             reset();
             Random random = new Random(seed);
             OddRequests odd = new OddRequests(random, isRedis72);
-            List<List<String>> requests =
-                    Stream.generate(odd::next).limit(REQUESTS).toList();
+            List<List<String>> requests = Stream.generate(odd::nextSequence)
+                    .limit(REQUESTS)
+                    .flatMap(List::stream)
+                    .toList();
             try (RespClient theirs = new RespClient(redisPort);
                     RespClient ours = new RespClient(port)) {
                 for (List<String> words : requests) {
@@ -121,11 +126,33 @@ class RedisComparisonTest {
                     theirs.send(bytes);
                     ours.send(bytes);
                 }
-                for (List<String> words : requests) {
-                    compare(words, ours.reply(), theirs.reply(), seed);
-                }
+                compareAll(requests, ours, theirs, seed);
             }
         }
+    }
+
+    /** Compares each item of the reply to EXEC by the rules for its command. */
+    private static void compareAll(List<List<String>> requests, RespClient ours, RespClient theirs, long seed)
+            throws IOException {
+        List<List<String>> queued = new ArrayList<>();
+        for (List<String> words : requests) {
+            boolean isExec = words.get(0).equalsIgnoreCase("EXEC");
+            String expected = isExec ? theirs.line() : theirs.reply();
+            compare(words, isExec ? ours.line() : ours.reply(), expected, seed);
+            if (expected.equals("+QUEUED\r\n")) {
+                queued.add(words);
+            } else if (expected.equals("+OK\r\n")) {
+                queued.clear();
+            } else if (isExec && expected.startsWith("*")) {
+                compareAll(queued, ours, theirs, seed);
+            }
+        }
+    }
+
+    @Test
+    void timesInThePast() throws IOException {
+        requireSame("SET a 1\nSET a 2 NX EXAT 1\nGET a\nSET a 3 GET PXAT 1\nGET a\n");
+        requireSame("MULTI\nSET a 5 EXAT 1\nINCR a\nTTL a\nEXEC\n");
     }
 
     /** Leaves out only what differs between two servers: ids, versions, the order of keys, and the time that passed. */

@@ -54,7 +54,10 @@ sealed interface Call {
     /** Converts a request. The call of an invalid one returns the error. */
     static Call of(Request request, Session session, Service service, ClientMemory clients) {
         try {
-            return service.call(request, session, clients);
+            Transaction transaction = session.transaction();
+            return transaction.handles(request)
+                    ? transaction.call(request, session, service)
+                    : service.call(request, session, clients);
         } catch (Refusal refusal) {
             return answered(refusal.reply());
         }

@@ -10,7 +10,6 @@ import io.consenso.examples.kv.internal.cluster.Slots;
 import io.consenso.examples.kv.internal.cluster.Topology;
 import io.consenso.examples.kv.internal.request.Request;
 import io.consenso.examples.kv.internal.store.KvCommand;
-import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.MemoryLimit;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
@@ -123,6 +122,27 @@ final class ClusterService implements Service {
         if (keys.isEmpty()) {
             return new MasteredPartitions(backend, topology).call(command);
         }
+        Call.Target target = target(partition(topology, keys, servesAnySlot), command);
+        return new Call.Store(target, command, false, KvRequests.finish(verb));
+    }
+
+    @Override
+    public void checkStep(Verb verb, Request request, Session session) throws Refusal {
+        List<Bytes> keys = verb.keys(request);
+        if (keys.isEmpty()) {
+            throw Transaction.notAllowed();
+        }
+        var unused = partition(
+                backend.topology().get(), keys, session.isAsking() || (session.isReadOnly() && verb.isReadOnly()));
+    }
+
+    @Override
+    public Call.Target target(List<Bytes> keys, KvCommand transaction) throws Refusal {
+        return target(partition(backend.topology().get(), keys, true), transaction);
+    }
+
+    /** Returns the partition of keys that have one slot, or redirects the client. */
+    private static int partition(Topology topology, List<Bytes> keys, boolean servesAnySlot) throws Refusal {
         int slot = Slots.of(keys.get(0));
         for (Bytes key : keys.subList(1, keys.size())) {
             if (Slots.of(key) != slot) {
@@ -134,18 +154,17 @@ final class ClusterService implements Service {
         if (!servesAnySlot && !master.equals(topology.self())) {
             throw new Refusal("MOVED " + slot + " " + master.address());
         }
-        return Call.of(target(partition, command.op()), command);
+        return partition;
     }
 
     /** A command is refused before it enters the log, because the copies would differ if each asked its own node. */
-    private Call.Target target(int partition, Op op) {
+    private Call.Target target(int partition, KvCommand command) {
         GroupCalls calls = backend.partitions().apply(partition);
         return new Call.Target(
-                (command, version) -> backend.copies()
-                                .fullness(partition, backend.topology().get())
-                                .refuses(op)
+                (encoded, version) -> command.has(backend.copies()
+                                .fullness(partition, backend.topology().get())::refuses)
                         ? CompletableFuture.completedFuture(FULL)
-                        : calls.propose(command, version),
+                        : calls.propose(encoded, version),
                 calls::query,
                 () -> backend.copies().longestValueBytes(partition));
     }

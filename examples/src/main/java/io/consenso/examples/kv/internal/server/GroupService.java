@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv.internal.server;
 
+import io.consenso.Bytes;
 import io.consenso.examples.kv.internal.request.Request;
+import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Usage;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +30,7 @@ final class GroupService implements Service {
     public Call call(Request request, Session session, ClientMemory clients) throws Refusal {
         Verb verb = Verb.of(request);
         if (verb.kind() == Verb.Kind.STORE) {
-            return Call.of(group, KvRequests.translate(verb, request));
+            return new Call.Store(group, KvRequests.translate(verb, request), false, KvRequests.finish(verb));
         } else if (verb.kind() == Verb.Kind.ADMINISTRATION) {
             return new Call.Here(() -> new Administration(backend)
                     .run(verb, request)
@@ -41,6 +44,11 @@ final class GroupService implements Service {
             return Config.call(group, request, clients);
         }
         return new Call.Here(() -> CompletableFuture.completedFuture(session.answer(SERVER, verb, request)));
+    }
+
+    @Override
+    public Call.Target target(List<Bytes> keys, KvCommand transaction) {
+        return group;
     }
 
     @Override

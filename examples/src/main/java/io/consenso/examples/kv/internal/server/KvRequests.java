@@ -11,13 +11,18 @@ import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.KvCommand.SetMode;
 import io.consenso.examples.kv.internal.store.KvCommand.SetMode.Condition;
 import io.consenso.examples.kv.internal.store.Refusal;
+import io.consenso.examples.kv.internal.store.Reply;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Converts requests to commands of the store. Refuses invalid requests as Redis does. */
 final class KvRequests {
     private static final int ASSIGNMENT_WORDS = 3;
     private static final int SCAN_COUNT = 10;
+    private static final Set<String> EXPIRY_OPTIONS = Set.of("EX", "PX", "EXAT", "PXAT", "KEEPTTL");
+    private static final Bytes MATCHES_NOTHING = Bytes.ofUtf8("[]");
 
     /** The time of the log, to which the store adds a time to live, may be this far ahead of the clock. */
     private static final long CLOCK_MARGIN_MILLIS = 86_400_000;
@@ -29,15 +34,22 @@ final class KvRequests {
         List<Bytes> args = request.words().subList(1, request.size());
         return switch (verb) {
             case GET -> new KvCommand(Op.GET, args);
-            case EXISTS -> new KvCommand(Op.EXISTS, args);
+            case EXISTS, TYPE -> new KvCommand(Op.EXISTS, args);
             case STRLEN -> new KvCommand(Op.STRLEN, args);
             case MGET -> new KvCommand(Op.MGET, args);
             case DBSIZE -> new KvCommand(Op.DBSIZE, args);
             case SET -> set(request);
+            case SETEX, PSETEX ->
+                new KvCommand(
+                        Op.SET_EXPIRING,
+                        timeOfSet(request, 2, verb == Verb.SETEX ? "EX" : "PX"),
+                        args.get(0),
+                        args.get(2),
+                        new SetMode(Condition.ALWAYS, false).encode());
             case SETNX -> new KvCommand(Op.SETNX, args);
             case GETSET -> setCommand(args.get(0), args.get(1), new SetMode(Condition.ALWAYS, true));
             case GETDEL -> new KvCommand(Op.GETDEL, args);
-            case DEL -> new KvCommand(Op.DEL, args);
+            case DEL, UNLINK -> new KvCommand(Op.DEL, args);
             case INCR -> increment(args.get(0), 1);
             case DECR -> increment(args.get(0), -1);
             case INCRBY -> increment(args.get(0), number(args.get(1)));
@@ -50,7 +62,11 @@ final class KvRequests {
             case EXPIRE, PEXPIRE -> expire(request, verb == Verb.EXPIRE);
             case PERSIST -> new KvCommand(Op.PERSIST, args);
             case TTL, PTTL -> new KvCommand(Op.TTL, args.get(0), Bytes.ofLong(verb == Verb.TTL ? 1_000 : 1));
-            case PING,
+            case MULTI,
+                    EXEC,
+                    DISCARD,
+                    UNWATCH,
+                    PING,
                     ECHO,
                     QUIT,
                     INFO,
@@ -68,6 +84,15 @@ final class KvRequests {
         };
     }
 
+    /** Returns what converts the reply of the store to that of the request. */
+    static UnaryOperator<Reply> finish(Verb verb) {
+        return verb == Verb.TYPE ? KvRequests::typeOf : UnaryOperator.identity();
+    }
+
+    private static Reply typeOf(Reply exists) {
+        return exists instanceof Reply.Int count ? new Reply.Status(count.value() == 0 ? "none" : "string") : exists;
+    }
+
     private static KvCommand set(Request request) throws Refusal {
         if (request.size() == ASSIGNMENT_WORDS) {
             return new KvCommand(Op.SET, request.word(1), request.word(2));
@@ -75,15 +100,15 @@ final class KvRequests {
         Condition condition = Condition.ALWAYS;
         boolean repliesOld = false;
         Bytes expected = Bytes.EMPTY;
-        String unit = "";
+        String expiry = "";
         int timeAt = 0;
         for (int i = ASSIGNMENT_WORDS; i < request.size(); i++) {
             String option = request.option(i);
             if (option.equals("GET")) {
                 repliesOld = true;
-            } else if ((option.equals("EX") || option.equals("PX")) && (timeAt == 0 || option.equals(unit))) {
-                unit = option;
-                timeAt = ++i;
+            } else if (EXPIRY_OPTIONS.contains(option) && (expiry.isEmpty() || option.equals(expiry))) {
+                expiry = option;
+                timeAt = option.equals("KEEPTTL") ? 0 : ++i;
             } else if (condition == Condition.ALWAYS || condition == condition(option)) {
                 condition = condition(option);
                 expected = condition == Condition.EQUAL ? argument(request, ++i) : expected;
@@ -91,15 +116,24 @@ final class KvRequests {
                 throw Refusal.syntax();
             }
         }
-        long millis = timeAt == 0 ? 0 : millis(request, timeAt, unit.equals("EX"));
-        if (timeAt > 0 && millis == 0) {
+        Bytes mode = new SetMode(condition, repliesOld).encode();
+        if (timeAt == 0) {
+            Op op = expiry.isEmpty() ? Op.SET : Op.SET_KEEPING_TTL;
+            return new KvCommand(op, request.word(1), request.word(2), mode, expected);
+        }
+        Op op = expiry.endsWith("AT") ? Op.SET_UNTIL : Op.SET_EXPIRING;
+        return new KvCommand(op, timeOfSet(request, timeAt, expiry), request.word(1), request.word(2), mode, expected);
+    }
+
+    /** Returns the argument of EX, PX, EXAT or PXAT in milliseconds. */
+    private static Bytes timeOfSet(Request request, int position, String option) throws Refusal {
+        boolean isInSeconds = option.startsWith("EX");
+        long unit = isInSeconds ? 1_000 : 1;
+        long time = number(argument(request, position));
+        if (time <= 0 || time > Long.MAX_VALUE / unit) {
             throw invalidTime(request);
         }
-        Bytes mode = new SetMode(condition, repliesOld).encode();
-        return millis == 0
-                ? new KvCommand(Op.SET, request.word(1), request.word(2), mode, expected)
-                : new KvCommand(
-                        Op.SET_EXPIRING, Bytes.ofLong(millis), request.word(1), request.word(2), mode, expected);
+        return Bytes.ofLong(option.endsWith("AT") ? time * unit : millis(request, position, isInSeconds));
     }
 
     private static Bytes argument(Request request, int position) throws Refusal {
@@ -152,9 +186,13 @@ final class KvRequests {
         }
         Bytes pattern = Bytes.ofUtf8("*");
         long count = SCAN_COUNT;
+        boolean wantsStrings = true;
         for (int i = 2; i < request.size(); i += 2) {
             switch (request.option(i)) {
                 case "MATCH" -> pattern = argument(request, i + 1);
+                case "TYPE" ->
+                    wantsStrings = !argument(request, i + 1).isEmpty()
+                            && request.option(i + 1).equals("STRING");
                 case "COUNT" -> count = number(argument(request, i + 1));
                 default -> throw Refusal.syntax();
             }
@@ -162,7 +200,8 @@ final class KvRequests {
                 throw Refusal.syntax();
             }
         }
-        return new KvCommand(Op.SCAN, pattern, Bytes.ofLong(cursor), Bytes.ofLong(count));
+        return new KvCommand(
+                Op.SCAN, wantsStrings ? pattern : MATCHES_NOTHING, Bytes.ofLong(cursor), Bytes.ofLong(count));
     }
 
     private static Condition condition(String option) throws Refusal {

@@ -44,6 +44,9 @@ final class Pipeline {
 
     private static final int LOGGED_READ_BYTES_MAX = 64 << 10;
 
+    /** Enough for a number or an error in the reply to a transaction. */
+    private static final int STEP_REPLY_BYTES = 96;
+
     private final Service service;
     private final ReadMode reads;
     private final Session session;
@@ -57,6 +60,9 @@ final class Pipeline {
     private int inLog;
     private int inQuery;
     private boolean isClosed;
+
+    /** The memory of the requests that an open transaction has queued. */
+    private long transactionBytes;
 
     /** About the size of the recent answers to queries. */
     private long expectedBytes;
@@ -115,7 +121,10 @@ final class Pipeline {
     /** Adds a request for which the connection has taken this much memory, including {@link #SLOT_BYTES}. */
     void add(Request request, long takenBytes) {
         Call call = Call.of(request, session, service, clients);
-        Slot slot = new Slot(call, takenBytes - SHORT_REPLY_BYTES);
+        // The request that ends or spoils a transaction releases the memory of all its commands.
+        long bytes = transactionBytes + takenBytes - SHORT_REPLY_BYTES;
+        transactionBytes = session.transaction().isQueuing() ? bytes : 0;
+        Slot slot = new Slot(call, bytes - transactionBytes);
         if (!(call instanceof Call.Store store) || store.command().op() == Op.USAGE) {
             slot.neededBytes = service.descriptionBytes(request);
         }
@@ -133,6 +142,10 @@ final class Pipeline {
 
     boolean hasWaiting() {
         return !waiting.isEmpty();
+    }
+
+    boolean holdsTransaction() {
+        return transactionBytes > 0;
     }
 
     boolean isFull() {
@@ -201,11 +214,18 @@ final class Pipeline {
     }
 
     private long replyBytesMax(Call.Store store) {
-        int values = store.command().valuesInReply();
-        if (values == 0) {
+        KvCommand command = store.command();
+        int values = command.valuesInReply();
+        if (values == 0 && command.op() != Op.TRANSACTION) {
             return 0;
         }
         long longest = Math.max(store.target().longestValueBytes().getAsLong(), writtenBytesMax) + appendedBytes;
+        if (command.op() == Op.TRANSACTION) {
+            // It can read what it has written.
+            longest += command.args().stream().mapToLong(Bytes::length).sum();
+            return (long) command.args().size() * STEP_REPLY_BYTES
+                    + Math.min(values * (Reply.FRAMING_BYTES + longest), KvCommand.VALUE_BYTES_MAX);
+        }
         return Reply.FRAMING_BYTES + values * (Reply.FRAMING_BYTES + Math.min(longest, KvCommand.COMMAND_BYTES_MAX));
     }
 
@@ -239,7 +259,7 @@ final class Pipeline {
         begin(slot, Route.LOG);
         inLog++;
         Bytes encoded = command.encode();
-        if (command.op() == Op.APPEND) {
+        if (command.op() == Op.APPEND || command.op() == Op.TRANSACTION) {
             appendedBytes += encoded.length();
         } else if (command.op().needsMemory()) {
             writtenBytesMax = Math.max(writtenBytesMax, encoded.length());

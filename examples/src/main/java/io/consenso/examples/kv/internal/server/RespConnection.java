@@ -242,7 +242,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
     /** Ends a long wait for memory, and closes a client that keeps memory which others need. */
     void check() {
         long bytes = receivedBytes + writer.sentBytes();
-        boolean waitsForClient = !writer.isEmpty() || (reader.isInRequest() && input.isEmpty() && pipeline.isEmpty());
+        boolean isIncomplete = reader.isInRequest() || pipeline.holdsTransaction();
+        boolean waitsForClient = !writer.isEmpty() || (isIncomplete && input.isEmpty() && pipeline.isEmpty());
         boolean isStalled = waitsForClient && account.isBorrowing() && bytes - bytesAtLastCheck < PROGRESS_BYTES_MIN;
         bytesAtLastCheck = bytes;
         stalledChecks = isStalled ? stalledChecks + 1 : 0;

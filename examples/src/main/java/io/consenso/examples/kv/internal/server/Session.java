@@ -18,6 +18,7 @@ final class Session {
     private static final int NAME_BYTES_MAX = 1_024;
 
     private final long id;
+    private final Transaction transaction = new Transaction();
     private Bytes name = Bytes.EMPTY;
     private long protocol = 2;
     private boolean isReadOnly;
@@ -35,6 +36,10 @@ final class Session {
         this.id = id;
     }
 
+    Transaction transaction() {
+        return transaction;
+    }
+
     boolean isResp3() {
         return protocol == 3;
     }
@@ -48,6 +53,10 @@ final class Session {
         isReadOnly = readOnly;
     }
 
+    boolean isAsking() {
+        return isAsking;
+    }
+
     /** Notes whether this request is ASKING, and returns whether the one before it was. */
     boolean swapAsking(boolean asking) {
         boolean before = isAsking;
@@ -57,13 +66,20 @@ final class Session {
 
     Reply answer(Server server, Verb verb, Request request) throws Refusal {
         return switch (verb) {
-            case PING -> ping(request);
-            case ECHO -> new Reply.Bulk(request.word(1));
-            case QUIT -> Reply.Status.OK;
-            case SELECT -> select(request.word(1));
             case HELLO -> hello(server, request);
             case CLIENT -> client(request);
             case COMMAND -> command(server, request);
+            default -> answerStateless(verb, request);
+        };
+    }
+
+    /** Answers a request that neither reads nor changes any state. */
+    static Reply answerStateless(Verb verb, Request request) throws Refusal {
+        return switch (verb) {
+            case PING -> ping(request);
+            case ECHO -> new Reply.Bulk(request.word(1));
+            case QUIT, UNWATCH -> Reply.Status.OK;
+            case SELECT -> select(request.word(1));
             default -> throw new IllegalArgumentException(verb + " is not answered by the connection");
         };
     }

@@ -19,15 +19,19 @@ public enum Verb {
     GET(2, Kind.STORE, "readonly fast"),
     EXISTS(-2, Kind.STORE, "readonly fast"),
     STRLEN(2, Kind.STORE, "readonly fast"),
+    TYPE(2, Kind.STORE, "readonly fast"),
     MGET(-2, Kind.STORE, "readonly fast"),
     DBSIZE(1, Kind.STORE, "readonly fast"),
     KEYS(2, Kind.STORE, "readonly"),
     SCAN(-2, Kind.STORE, "readonly"),
     SET(-3, Kind.STORE, "write denyoom"),
+    SETEX(4, Kind.STORE, "write denyoom"),
+    PSETEX(4, Kind.STORE, "write denyoom"),
     SETNX(3, Kind.STORE, "write denyoom fast"),
     GETSET(3, Kind.STORE, "write denyoom fast"),
     GETDEL(2, Kind.STORE, "write fast"),
     DEL(-2, Kind.STORE, "write"),
+    UNLINK(-2, Kind.STORE, "write fast"),
     INCR(2, Kind.STORE, "write denyoom fast"),
     DECR(2, Kind.STORE, "write denyoom fast"),
     INCRBY(3, Kind.STORE, "write denyoom fast"),
@@ -41,6 +45,10 @@ public enum Verb {
     PERSIST(2, Kind.STORE, "write fast"),
     TTL(2, Kind.STORE, "readonly fast"),
     PTTL(2, Kind.STORE, "readonly fast"),
+    MULTI(1, Kind.CONNECTION, "noscript loading stale fast allow_busy"),
+    EXEC(1, Kind.CONNECTION, "noscript loading stale skip_slowlog"),
+    DISCARD(1, Kind.CONNECTION, "noscript loading stale fast allow_busy"),
+    UNWATCH(1, Kind.CONNECTION, "noscript loading stale fast allow_busy"),
     PING(-1, Kind.CONNECTION, "fast"),
     ECHO(2, Kind.CONNECTION, "loading stale fast"),
     QUIT(-1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
@@ -178,7 +186,7 @@ public enum Verb {
 
     private int lastKey() {
         return switch (this) {
-            case EXISTS, MGET, DEL, MSET -> -1;
+            case EXISTS, MGET, DEL, UNLINK, MSET -> -1;
             default -> firstKey();
         };
     }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * A command or query of the store, encoded as {@link Fields}. The tag is the operation.
@@ -24,8 +25,14 @@ public record KvCommand(Op op, List<Bytes> args) {
     /** The most words of a request. */
     public static final int WORDS_MAX = 128 << 10;
 
-    /** The newest version of the commands. Version 2 adds the limit on the size, and the options of EXPIRE. */
-    public static final int VERSION = 2;
+    /** The most commands of a transaction. Their errors and {@link #VALUE_BYTES_MAX} of values fit the longest reply. */
+    public static final int STEPS_MAX = 10_000;
+
+    /**
+     * The newest version of the commands. Version 2 adds the limit on the size, and the options of EXPIRE. Version 3
+     * adds transactions, and EXAT, PXAT and KEEPTTL for SET.
+     */
+    public static final int VERSION = 3;
 
     public KvCommand(Op op, Bytes... args) {
         this(op, List.of(args));
@@ -86,7 +93,13 @@ public record KvCommand(Op op, List<Bytes> args) {
         /** bytes; see {@link MemoryLimit#setByOption}. */
         LIMIT_BY_OPTION(47, false, 2),
         /** bytes; see {@link MemoryLimit#setByDefault}. */
-        LIMIT_BY_DEFAULT(48, false, 2);
+        LIMIT_BY_DEFAULT(48, false, 2),
+        /** the log time at which the key expires; then the arguments of SET, with a mode. */
+        SET_UNTIL(49, false, 3),
+        /** the arguments of SET, with a mode. */
+        SET_KEEPING_TTL(50, false, 3),
+        /** encoded command... Returns the list of their replies. */
+        TRANSACTION(51, false, 3);
 
         private static final Map<Integer, Op> BY_TAG = new HashMap<>();
 
@@ -118,9 +131,14 @@ public record KvCommand(Op op, List<Bytes> args) {
         /** Returns whether a full store refuses the operation. */
         public boolean needsMemory() {
             return switch (this) {
-                case SET, SET_EXPIRING, SETNX, INCRBY, APPEND, MSET -> true;
+                case SET, SET_EXPIRING, SET_UNTIL, SET_KEEPING_TTL, SETNX, INCRBY, APPEND, MSET -> true;
                 default -> false;
             };
+        }
+
+        /** Returns whether a transaction may contain the operation. A scan would keep every replica busy. */
+        public boolean canBeStep() {
+            return this != KEYS && this != SCAN && this != TRANSACTION;
         }
 
         public boolean isRead() {
@@ -211,10 +229,28 @@ public record KvCommand(Op op, List<Bytes> args) {
     public int valuesInReply() {
         return switch (op) {
             case GET, GETDEL, MGET -> args.size();
-            case SET -> args.size() > 2 && SetMode.decode(arg(2)).repliesOld() ? 1 : 0;
-            case SET_EXPIRING -> SetMode.decode(arg(3)).repliesOld() ? 1 : 0;
+            case SET, SET_KEEPING_TTL ->
+                args.size() > 2 && SetMode.decode(arg(2)).repliesOld() ? 1 : 0;
+            case TRANSACTION ->
+                steps().stream().mapToInt(KvCommand::valuesInReply).sum();
+            case SET_EXPIRING, SET_UNTIL -> SetMode.decode(arg(3)).repliesOld() ? 1 : 0;
             default -> 0;
         };
+    }
+
+    /** Returns the key of a command that has exactly one. */
+    public Bytes key() {
+        return arg(op == Op.SET_EXPIRING || op == Op.SET_UNTIL ? 1 : 0);
+    }
+
+    /** Returns the commands of a transaction. */
+    public List<KvCommand> steps() {
+        return args.stream().map(KvCommand::decode).toList();
+    }
+
+    /** Returns whether the operation, or any operation of a transaction, passes the test. */
+    public boolean has(Predicate<Op> test) {
+        return op == Op.TRANSACTION ? args.stream().anyMatch(step -> test.test(Op.of(step.get(0)))) : test.test(op);
     }
 
     public Bytes encode() {

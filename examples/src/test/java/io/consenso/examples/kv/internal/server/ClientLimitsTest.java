@@ -182,6 +182,32 @@ class ClientLimitsTest {
     }
 
     @Test
+    void aTransactionHoldsItsMemoryUntilItEnds() {
+        store.versionRaised(KvCommand.VERSION);
+        for (String end : List.of("EXEC\n", "DISCARD\n", "NOTHING\n")) {
+            Client client = connect().send("MULTI\n" + request("SET", "k", LONG).repeat(20));
+            settle();
+            assertThat(memory.lentBytes()).isGreaterThan(20L * LONG.length());
+            client.send(end);
+            settle();
+            assertThat(memory.lentBytes()).isZero();
+        }
+        assertThat(log).containsExactly(Op.TRANSACTION);
+    }
+
+    @Test
+    void anIdleTransactionIsClosedWhenOthersNeedItsMemory() {
+        Client idle = connect().send("MULTI\n" + request("SET", "k", LONG).repeat(20));
+        settle();
+        Client other = connect().send(request("SET", "k", LONG));
+        settle();
+        check(RespConnection.STALLED_CHECKS_MAX + 1);
+        assertThat(idle.channel.isOpen()).isFalse();
+        assertThat(other.received).hasToString("+OK\r\n");
+        assertThat(log).containsExactly(Op.SET);
+    }
+
+    @Test
     void onlyReadsWithShortRepliesFollowAWriteIntoTheLog() {
         call("SET a 1\nGET a\nKEYS *\n");
         assertThat(log).containsExactly(Op.SET, Op.GET);

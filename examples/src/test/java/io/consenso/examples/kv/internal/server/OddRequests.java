@@ -38,11 +38,33 @@ public final class OddRequests {
         return words.size() == 1 && name.equals("COMMAND") ? next() : words;
     }
 
+    /** Returns a request, or a transaction with the commands that the store allows in one. */
+    public List<List<String>> nextSequence() {
+        if (random.nextInt(8) > 0) {
+            return List.of(next());
+        }
+        List<List<String>> requests = new ArrayList<>();
+        requests.add(oneOfLines("MULTI", "MULTI", "multi", "multi", "MULTI x", "UNWATCH"));
+        while (random.nextInt(6) > 0) {
+            List<String> words =
+                    random.nextInt(20) == 0 ? oneOfLines("MULTI", "MULTI x", "DISCARD x", "UNWATCH") : next();
+            if (!words.get(0).matches("(?i)KEYS|SCAN|CONFIG|HELLO|CLIENT|COMMAND")) {
+                requests.add(words);
+            }
+        }
+        requests.add(oneOfLines("EXEC", "EXEC", "EXEC", "exec", "exec", "DISCARD", "EXEC x"));
+        return requests;
+    }
+
+    private List<String> oneOfLines(String... lines) {
+        return List.of(oneOf(lines).split(" "));
+    }
+
     private List<String> valid() {
-        return switch (random.nextInt(22)) {
-            case 0, 1 -> List.of(oneOf("GET", "STRLEN", "GETDEL", "INCR", "DECR", "PERSIST"), key());
+        return switch (random.nextInt(23)) {
+            case 0, 1 -> List.of(oneOf("GET", "STRLEN", "GETDEL", "INCR", "DECR", "PERSIST", "TYPE"), key());
             case 2, 3 -> List.of(oneOf("TTL", "PTTL", "GET"), key());
-            case 4 -> with(List.of(oneOf("MGET", "EXISTS", "DEL"), key()), () -> List.of(key()));
+            case 4 -> with(List.of(oneOf("MGET", "EXISTS", "DEL", "UNLINK"), key()), () -> List.of(key()));
             case 5, 6, 7 -> with(List.of("SET", key(), value()), this::optionOfSet);
             case 8, 9 -> List.of(oneOf("SETNX", "GETSET", "APPEND"), key(), value());
             case 10 -> List.of(oneOf("INCRBY", "DECRBY"), key(), number());
@@ -54,14 +76,19 @@ public final class OddRequests {
             case 15, 16 -> List.of("KEYS", pattern());
             case 17 -> scan();
             case 18 -> random.nextInt(8) > 0 ? List.of("DBSIZE") : flush();
+            case 20 -> List.of(oneOf("SETEX", "PSETEX"), key(), time(), value());
             case 19 -> config();
             default -> ofConnection();
         };
     }
 
     private List<String> optionOfSet() {
+        if (random.nextInt(5) == 0) {
+            String future = Long.toString(random.nextLong(1L << 43, 1L << 55));
+            return List.of(anyCase(oneOf("EXAT", "PXAT")), oneOf(future, future, future, "0", "-1", "x", MAX));
+        }
         return random.nextBoolean()
-                ? List.of(anyCase(oneOf("NX", "XX", "GET", "GET", "GET\0", "NXX")))
+                ? List.of(anyCase(oneOf("NX", "XX", "GET", "GET", "GET\0", "NXX", "KEEPTTL", "KEEPTTL")))
                 : List.of(anyCase(oneOf("EX", "PX")), time());
     }
 
@@ -71,6 +98,7 @@ public final class OddRequests {
         return with(List.of("SCAN", cursor, "COUNT", "100000"), () -> switch (random.nextInt(8)) {
             case 0 -> List.of("count", oneOf("0", "-1", "x", "", "1000000"));
             case 1 -> List.of("NO", "NO");
+            case 2, 3 -> List.of(anyCase("TYPE"), anyCase(oneOf("string", "string", "hash", "nothing", "")));
             default -> List.of(anyCase("MATCH"), pattern());
         });
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the details of Redis without a Redis server; see also {@code RedisComparisonTest}. */
 class RedisRulesTest {
     private static final String OOM = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
+    private static final String ABORTED = "-EXECABORT Transaction discarded because of previous errors.\r\n";
 
     private FakeReplica replica;
     private RespServer server;
@@ -57,6 +58,67 @@ class RedisRulesTest {
         assertThat(raw(line + "\r\nContent-Type: text/plain\r\n\r\nSET k v\r\n"))
                 .isEmpty();
         assertThat(replica.commands()).isZero();
+    }
+
+    @Test
+    void aTransactionIsOneCommand() throws IOException {
+        assertThat(raw("MULTI\nSET k v\nINCR k\nPING\nSET k w NO\nTYPE k\nEXEC\n"))
+                .isEqualTo("+OK\r\n" + "+QUEUED\r\n".repeat(5) + "*5\r\n+OK\r\n"
+                        + "-ERR value is not an integer or out of range\r\n+PONG\r\n-ERR syntax error\r\n+string\r\n");
+        assertThat(replica.commands()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HSET h f v", "GET", "KEYS *", "CONFIG SET maxmemory 1", "TRANSFER b", "WATCH k"})
+    void aRefusedCommandSpoilsItsTransaction(String line) throws IOException {
+        assertThat(raw("MULTI\nINCR k\n" + line + "\nINCR k\nEXEC\n")).endsWith(ABORTED);
+        assertThat(replica.commands()).isZero();
+    }
+
+    @Test
+    void aTransactionDoesNotRunWithoutItsWatch() throws IOException {
+        String transaction = "MULTI\nINCR k\nEXEC\n";
+        assertThat(raw("WATCH k\n" + transaction + transaction))
+                .contains(ABORTED)
+                .endsWith("*1\r\n:1\r\n");
+        assertThat(raw("WATCH k\nUNWATCH\n" + transaction)).endsWith("*1\r\n:2\r\n");
+    }
+
+    @Test
+    void aTransactionThatIsTooLargeOrUnfinishedChangesNothing() throws IOException {
+        String most = "MULTI\n" + "INCR k\n".repeat(KvCommand.STEPS_MAX);
+        assertThat(raw(most + "INCR k\nINCR k\nEXEC\n")).endsWith(ABORTED);
+        assertThat(raw("MULTI\n" + request("SET", "k", "v".repeat(2 << 20)).repeat(2) + "EXEC\n"))
+                .endsWith(ABORTED);
+        assertThat(raw("MULTI\nINCR k\nQUIT\nEXEC\n")).isEqualTo("+OK\r\n+QUEUED\r\n+OK\r\n");
+        assertThat(replica.commands()).isZero();
+        assertThat(raw(most + "EXEC\n")).endsWith(":" + KvCommand.STEPS_MAX + "\r\n");
+    }
+
+    @Test
+    void aValueThatDoesNotFitTheReplyOfATransactionStays() throws IOException {
+        raw(request("SET", "k", "v".repeat(3 << 20)));
+        assertThat(raw("MULTI\nGET k\nGET k\nGETDEL k\nSET k w GET EXAT 1\nSTRLEN k\nEXEC\n"))
+                .endsWith("v\r\n" + "-ERR reply longer than 4194304 bytes; ask for fewer keys at a time\r\n".repeat(3)
+                        + ":3145728\r\n");
+    }
+
+    @Test
+    void theLimitOfTheStoreAdmitsOrRefusesAWholeTransaction() throws IOException {
+        assertThat(raw("CONFIG SET maxmemory 1\nMULTI\nINCR a\nINCR b\nEXEC\n")).endsWith("*2\r\n:1\r\n:1\r\n");
+        assertThat(raw("MULTI\nDEL a b\nINCR c\nEXEC\n"))
+                .endsWith("-EXECABORT Transaction discarded because of: " + OOM.substring(1));
+        assertThat(raw("MULTI\nDEL a b c\nEXEC\n")).endsWith("*1\r\n:2\r\n");
+    }
+
+    @Test
+    void aGroupOfVersion2GetsOnlyCommandsThatItKnows() throws IOException {
+        stop();
+        start(2);
+        assertThat(raw("MULTI\nINCR k\nEXEC\nSET k v KEEPTTL\nSET k v EXAT 1\n"))
+                .isEqualTo("+OK\r\n+QUEUED\r\n" + "-ERR needs version 3\r\n".repeat(3));
+        assertThat(replica.commands()).isZero();
+        assertThat(raw("SETEX k 9 v\nTYPE k\nUNLINK k\n")).isEqualTo("+OK\r\n+string\r\n:1\r\n");
     }
 
     @Test

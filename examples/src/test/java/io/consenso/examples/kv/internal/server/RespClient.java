@@ -58,8 +58,8 @@ public final class RespClient implements Closeable {
         return send(request(words)).reply();
     }
 
-    /** Returns the next reply. */
-    public String reply() throws IOException {
+    /** Returns the next line, such as the header of a list. */
+    public String line() throws IOException {
         StringBuilder reply = new StringBuilder();
         for (int next = 0; next != '\n'; reply.append((char) next)) {
             next = in.read();
@@ -67,6 +67,12 @@ public final class RespClient implements Closeable {
                 throw new EOFException("closed after '" + reply + "'");
             }
         }
+        return reply.toString();
+    }
+
+    /** Returns the next reply. */
+    public String reply() throws IOException {
+        StringBuilder reply = new StringBuilder(line());
         char kind = reply.charAt(0);
         int count = "$=*~%".indexOf(kind) < 0
                 ? -1

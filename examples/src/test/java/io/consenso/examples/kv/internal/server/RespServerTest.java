@@ -165,7 +165,7 @@ class RespServerTest {
         List<String[]> requests = List.of(
                 new String[] {"SET", "k", "v", "EX"},
                 new String[] {"SET", "k", "v", "PX", "10", "EX", "1"},
-                new String[] {"SET", "k", "v", "KEEPTTL"},
+                new String[] {"SET", "k", "v", "KEEPTTL", "EX", "1"},
                 new String[] {"SET", "k", "v", "NX", "XX"},
                 new String[] {"SET", "k", "v", "NX", "IFEQ", "x"},
                 new String[] {"SET", "k", "v", "IFEQ"},
@@ -189,10 +189,10 @@ class RespServerTest {
         assertThat(call("HELLO", "2", "AUTH", "default", "p")).startsWith(hello);
         assertThat(call("CLIENT", "SETINFO", "LIB-NAME", "x")).isEqualTo("+OK\r\n");
         assertThat(call("CLIENT", "SETINFO", "NO-SUCH", "x")).startsWith("-ERR Unrecognized option");
-        assertThat(call("COMMAND", "COUNT")).isEqualTo(":40\r\n");
+        assertThat(call("COMMAND", "COUNT")).isEqualTo(":48\r\n");
         assertThat(call("COMMAND", "DOCS")).isEqualTo("*0\r\n");
         assertThat(call("COMMAND"))
-                .startsWith("*40\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
+                .startsWith("*48\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
         assertThat(call("CONFIG", "GET", "save")).isEqualTo("*2\r\n$4\r\nsave\r\n$0\r\n\r\n");
         assertThat(call("CONFIG", "GET", "appendonly")).isEqualTo("*2\r\n$10\r\nappendonly\r\n$3\r\nyes\r\n");
         assertThat(call("CONFIG", "GET", "no-such")).isEqualTo("*0\r\n");

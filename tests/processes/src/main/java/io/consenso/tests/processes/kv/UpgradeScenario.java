@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * The nodes of a release are replaced by the current build, one after the other, while clients write. Each build leads
@@ -25,6 +26,7 @@ import redis.clients.jedis.Jedis;
 public final class UpgradeScenario implements Scenario {
     private static final int WRITERS = 4;
     private static final int LIBRARY = ReplicaOptions.defaults().libraryVersion();
+    private static final int APPLICATION = 3;
     private static final int LIBRARY_THAT_COMPRESSES = 2;
     private static final String COMPRESS = "--compress-snapshots";
     private static final String INSTALLED = "snapshot installed";
@@ -92,7 +94,7 @@ public final class UpgradeScenario implements Scenario {
             a = cluster.nodes().get(0);
             b = cluster.nodes().get(1);
             c = cluster.nodes().get(2);
-            upgraded = builds.currentWith(COMPRESS, "--supported-version=2");
+            upgraded = builds.currentWith(COMPRESS);
         }
 
         void mixBuilds() throws Exception {
@@ -105,6 +107,7 @@ public final class UpgradeScenario implements Scenario {
             c.stop();
             startFromSnapshot(c, Builds.RELEASED);
             requireVersion(released.library(), released.application());
+            requireTransaction(false);
         }
 
         void holdAndGoBack() throws Exception {
@@ -146,7 +149,24 @@ public final class UpgradeScenario implements Scenario {
 
         void raiseApplication() throws Exception {
             start(a, upgraded);
-            awaitEverywhere("version", 2);
+            awaitEverywhere("version", APPLICATION);
+            requireTransaction(true);
+        }
+
+        private void requireTransaction(boolean isSupported) {
+            try (Jedis jedis = b.connect()) {
+                String outcome;
+                try (var transaction = jedis.multi()) {
+                    transaction.set("transaction", "applied");
+                    outcome = transaction.exec().toString();
+                } catch (JedisDataException refused) {
+                    outcome = refused.toString();
+                }
+                boolean isApplied = jedis.del("transaction") == 1;
+                if (isApplied != isSupported || !outcome.contains(isSupported ? "[OK]" : "version")) {
+                    throw new IllegalStateException("a transaction got " + outcome + "; applied: " + isApplied);
+                }
+            }
         }
 
         private void restart(NodeProcess node, Map<String, String> build) throws Exception {
