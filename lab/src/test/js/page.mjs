@@ -47,6 +47,7 @@ async function useStore(redis) {
     await sleep(100);
   }
   assert.deepEqual((await redis.scan('0')).keys, ['stays']);
+  assert.deepEqual(await redis.multi().incr('count').unlink('count').exec(), [1, 1]);
 }
 
 async function usePage(page, ready) {
@@ -79,6 +80,20 @@ async function usePage(page, ready) {
   }
   await page.getByText('Node e joined as a voter').waitFor();
   await page.screenshot({path: 'five-nodes.png'});
+}
+
+/** Gives the page a fixed view, because a real node catches up too quickly. */
+async function showVoterBehind(page, url) {
+  const nodes = Object.entries({a: 90_000, b: 89_990, c: 500}).map(([id, index]) => ({
+    id,
+    fault: 'NONE',
+    info: {node: id, role: id === 'a' ? 'leader' : 'follower', voters: 'a,b,c', commit_index: `${index}`, applied_index: `${index}`},
+  }));
+  await page.addInitScript(() => window.EventSource = class {});
+  await page.goto(url);
+  await page.evaluate(view => show(view), {leader: 'a', nodes, events: []});
+  assert.equal(await page.locator('#summary').textContent(), '2 of 3 voters work. A write needs 2.');
+  assert.equal(await page.locator('#node-c.warn .role').textContent(), 'catching up');
 }
 
 async function usePartitions(page) {
@@ -175,6 +190,7 @@ try {
     await page.goto(url);
     await usePage(page, async id => (await monitoring(id, 'ready')).status);
     await withRedis(port + 4, async redis => assert.equal(await redis.get('stays'), 'hello'));
+    await showVoterBehind(page, url);
   });
   console.log('PASS the page, node-redis and the metrics of kv up');
 
