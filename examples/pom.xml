@@ -20,6 +20,7 @@
     <!-- No other module is built at the same time. -->
     <forkCount>2</forkCount>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <spring-data-redis.version>4.2.0</spring-data-redis.version>
   </properties>
 
   <dependencies>
@@ -127,6 +128,24 @@
           <artifactId>redis-authx-core</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-redis</artifactId>
+      <version>${spring-data-redis.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>commons-logging</groupId>
+          <artifactId>commons-logging</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>jcl-over-slf4j</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
