@@ -75,7 +75,7 @@ public interface AppliedState {
     /**
      * Returns when the entry or task in progress began, or {@link Long#MAX_VALUE}. Any thread.
      *
-     * @param withFeatures whether the tasks of {@link #lane} count
+     * @param withFeatures whether the tasks of {@link StateAccess#lane} count
      */
     long busySince(boolean withFeatures);
 
