@@ -98,7 +98,7 @@ public final class ClientServer implements Transport.Receiver {
         ReplicaOptions options = context.options();
         memory = context.node().clientMemory().openGroup();
         calls = new RemoteCalls(context, requests, memory);
-        intake = new CommandIntake(context, replica, loop, router, admission);
+        intake = new CommandIntake(context, replica, router, admission);
         feed = new RemoteFeed(context, replica);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }

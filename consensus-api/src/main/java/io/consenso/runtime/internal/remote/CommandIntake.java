@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.loop.FrameRouter;
-import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.Admission;
 import io.consenso.runtime.internal.core.request.ClientBlock;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -22,7 +21,6 @@ final class CommandIntake {
     private final FrameRouter<?> router;
     private final ReplicaContext context;
     private final ServedReplica replica;
-    private final TaskContext loop;
     private final Optional<Checking> checking;
 
     /** Written under the lock, so that the lane drops no task. */
@@ -30,15 +28,9 @@ final class CommandIntake {
 
     private record Checking(Admission admission, Host.Lane lane) {}
 
-    CommandIntake(
-            ReplicaContext context,
-            ServedReplica replica,
-            TaskContext loop,
-            FrameRouter<?> router,
-            Optional<Admission> admission) {
+    CommandIntake(ReplicaContext context, ServedReplica replica, FrameRouter<?> router, Optional<Admission> admission) {
         this.context = context;
         this.replica = replica;
-        this.loop = loop;
         this.router = router;
         checking = admission.map(check -> new Checking(check, context.host().lane(context.name() + "-decode")));
     }

@@ -132,7 +132,7 @@ final class Features {
                     () -> migrations.advice().isPresent());
             // Each part sees what the earlier ones have made of an entry or a version.
             apply.register(List.of(
-                    new GroupEncoding(loop, apply, loop.requests()),
+                    new GroupEncoding(apply, loop.requests()),
                     oldest,
                     outcomes,
                     effects,

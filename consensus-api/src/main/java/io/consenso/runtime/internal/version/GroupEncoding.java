@@ -7,7 +7,6 @@ import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.codec.LegacyEncoding;
 import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.apply.StatePart;
-import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.SnapshotHeader;
@@ -21,10 +20,8 @@ import io.consenso.spi.Entry;
 public final class GroupEncoding implements StatePart {
     private final LocalRequests requests;
     private final StateAccess apply;
-    private final TaskContext loop;
 
-    public GroupEncoding(TaskContext loop, StateAccess apply, LocalRequests requests) {
-        this.loop = loop;
+    public GroupEncoding(StateAccess apply, LocalRequests requests) {
         this.requests = requests;
         this.apply = apply;
         select(Version.FIRST);

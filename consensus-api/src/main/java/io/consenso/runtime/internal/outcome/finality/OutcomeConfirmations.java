@@ -52,8 +52,7 @@ public final class OutcomeConfirmations extends LoopTask {
     /** The range of entries for which a peer awaits an answer. */
     private record Questions(long first, long last) {}
 
-    private OutcomeConfirmations(
-            TaskContext loop, StoredState stored, StateAccess apply, LocalRequests requests, RunningDigest digest) {
+    private OutcomeConfirmations(TaskContext loop, StoredState stored, StateAccess apply, RunningDigest digest) {
         super(loop);
         this.apply = apply;
         this.stored = stored;
@@ -68,7 +67,7 @@ public final class OutcomeConfirmations extends LoopTask {
     public static OutcomeConfirmations install(
             TaskContext loop, StoredState stored, StateAccess apply, LocalRequests requests, DigestComparison digests) {
         Outcomes outcomes = digests.outcomes();
-        var task = new OutcomeConfirmations(loop, stored, apply, requests, outcomes.digest());
+        var task = new OutcomeConfirmations(loop, stored, apply, outcomes.digest());
         var overruled = new OverruledReplies(loop, stored, requests, outcomes.guard());
         digests.onVerdicts(() -> overruled.update(digests.known()));
         if (loop.context().options().replyAfterSeal()) {
