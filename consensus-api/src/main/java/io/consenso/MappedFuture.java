@@ -58,18 +58,15 @@ public final class MappedFuture {
         /** Null once this future is done, so that it does not keep the raw reply in memory. */
         private @Nullable CompletableFuture<?> request;
 
-        private boolean isFollowing;
-
         void follow(CompletableFuture<?> source) {
             request = source;
             whenDone(this, this);
-            isFollowing = true;
         }
 
         @Override
         void noteCallback() {
             super.noteCallback();
-            if (isFollowing && request instanceof RequestFuture<?> source) {
+            if (request instanceof RequestFuture<?> source) {
                 source.noteCallback();
             }
         }

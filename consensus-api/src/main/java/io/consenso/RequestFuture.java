@@ -18,6 +18,7 @@ import java.util.function.BiConsumer;
 @SuppressWarnings("InvalidBlockTag")
 public class RequestFuture<T> extends CompletableFuture<T> {
     private boolean hasCallbacks;
+    private boolean isAddingOwnCallback;
     private boolean isOfLibrary;
 
     public RequestFuture() {}
@@ -43,10 +44,12 @@ public class RequestFuture<T> extends CompletableFuture<T> {
 
     /** Adds a callback of the library, which never blocks. Call it before the application gets the future. */
     public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
-        boolean hadNone = future instanceof RequestFuture<?> request && !request.hasCallbacks;
-        var unused = future.whenComplete(action);
-        if (hadNone) {
-            ((RequestFuture<?>) future).hasCallbacks = false;
+        if (future instanceof RequestFuture<?> request) {
+            request.isAddingOwnCallback = true;
+            var unused = future.whenComplete(action);
+            request.isAddingOwnCallback = false;
+        } else {
+            var unused = future.whenComplete(action);
         }
     }
 
@@ -75,7 +78,9 @@ public class RequestFuture<T> extends CompletableFuture<T> {
     /** Each method that adds a callback calls this one. */
     @Override
     public final <U> CompletableFuture<U> newIncompleteFuture() {
-        noteCallback();
+        if (!isAddingOwnCallback) {
+            noteCallback();
+        }
         return new CompletableFuture<>();
     }
 

@@ -16,6 +16,7 @@ import io.consenso.MappedFuture;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
+import io.consenso.internal.calls.CallTracing;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.tests.runtime.fixture.Warnings;
@@ -244,6 +245,15 @@ class BlockedCallbackTest extends RemoteTest {
         Client client = client();
         simulation.network().isolate(REMOTE);
         passAllLanes(REMOTE, client, client::health);
+    }
+
+    @Test
+    @Tag("long")
+    void tracedFuturesWithoutCallbacksPassLanesThatAllBlock() {
+        PeerId follower = cutOffFollower();
+        Replica replica = replica(follower);
+        CallTracing.of(replica).setTracer((group, operation) -> failure -> {});
+        passAllLanes(follower, replica, replica::health);
     }
 
     private void passAllLanes(PeerId peer, GroupCalls group, Supplier<Health> health) {
