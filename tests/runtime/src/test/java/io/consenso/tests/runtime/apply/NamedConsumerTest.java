@@ -286,6 +286,19 @@ class NamedConsumerTest extends NotesTest {
     }
 
     @Test
+    void aSkipInAnIdleGroupSurvivesARestartOfAll() {
+        options.sleepAfter(Duration.ofSeconds(1));
+        startStuck();
+        run(60_000);
+        cluster.await(skip(REMOTE, failing(cluster.awaitLeader(SOON))), SOON);
+        restartAll();
+        before = (peer, text) -> {};
+        consumeEverywhere();
+        run(10_000);
+        assertThat(texts()).containsExactly("0", "2", "3");
+    }
+
+    @Test
     void twoSkipsAtOnceDropOneEvent() {
         PeerId leader = startStuck();
         var calls = List.of(skip(leader, failing(leader)), skip(leader, failing(leader)));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
@@ -14,6 +15,7 @@ import io.consenso.Role;
 import io.consenso.client.Admin;
 import io.consenso.client.MemberStatus;
 import io.consenso.runtime.Backup;
+import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -24,6 +26,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -140,6 +143,11 @@ class RemoteClientTest extends RemoteTest {
 
         assertThat(administer(Admin::members).voters()).hasSize(3);
         assertThatThrownBy(() -> administer(admin -> admin.backup(OutputStream.nullOutputStream())))
+                .hasMessageContaining("administrator");
+        EventPosition event = new EventPosition(Optional.empty(), 1, 1);
+        assertThatThrownBy(() -> administer(admin -> admin.skipEvent("hook", event)))
+                .hasMessageContaining("administrator");
+        assertThatThrownBy(() -> administer(admin -> admin.inspect(Consumers.FAILURE, Bytes.ofUtf8("hook"))))
                 .hasMessageContaining("administrator");
     }
 
