@@ -127,7 +127,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         completions = new Completions(group + "-client", host, callbacks, submissions, budget.replyBytes());
         RandomGenerator random = host.random();
         routes = new Routes(transport, group, refusals, lane, random.nextLong());
-        commands = new Commands(routes, completions, options, timeoutNanos, random);
+        commands = new Commands(routes, completions, options, timeoutNanos, random, budget.slowCommands());
         calls = new Calls(routes);
         feed = new FeedCalls(this, options.requestTimeout(), transport instanceof ClientBudget.Source);
         subscriptions = new Subscriptions("client of " + group, host, feed, budget.pagesAhead());

@@ -8,9 +8,9 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.internal.calls.SlowLog;
 import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.flow.SendQueue;
-import io.consenso.internal.metrics.SlowLog;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientCommands;
@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * never sent in another session. So the group applies it at most once. Client lane only.
  */
 final class Commands {
+    private static final List<String> STAGES = List.of("in the queue of the client", "for the network and the leader");
+
     /** The longest encoding of the length of a command. */
     private static final int LENGTH_BYTES = 5;
 
@@ -44,7 +46,7 @@ final class Commands {
     private final SendQueue<Pending> unsent;
     private final Window<Pending> sent = new Window<>();
 
-    private final SlowLog slow = new SlowLog("in the queue of the client", "for the network and the leader");
+    private final SlowLog slow;
     private final long timeoutNanos;
 
     /** When the first session was opened. The time of the first connection does not make a command slow. */
@@ -142,7 +144,14 @@ final class Commands {
         }
     }
 
-    Commands(Routes routes, Completions completions, ClientOptions options, long timeoutNanos, RandomGenerator random) {
+    Commands(
+            Routes routes,
+            Completions completions,
+            ClientOptions options,
+            long timeoutNanos,
+            RandomGenerator random,
+            SlowLog slow) {
+        this.slow = slow;
         this.routes = routes;
         this.timeoutNanos = timeoutNanos;
         this.completions = completions;
@@ -432,6 +441,7 @@ final class Commands {
         if (slow.admits(began, nowNanos)) {
             slow.log(
                     "client of " + routes.group() + ": a command at entry " + atIndex,
+                    STAGES,
                     began,
                     command.sentNanos,
                     nowNanos);

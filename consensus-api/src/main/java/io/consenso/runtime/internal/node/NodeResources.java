@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.PeerId;
+import io.consenso.internal.calls.SlowLog;
 import io.consenso.internal.version.VersionCeiling;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
@@ -29,6 +30,8 @@ public final class NodeResources {
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
     private final AtomicInteger waitingLeaders = new AtomicInteger();
+    private final SlowLog slowCommands = new SlowLog();
+    private final SlowLog slowQueries = new SlowLog();
     private final Optional<SharedBandwidth> snapshotBandwidth;
     private final List<VersionCeiling> ceilings = new CopyOnWriteArrayList<>();
 
@@ -87,6 +90,14 @@ public final class NodeResources {
 
     public FeedBudget feeds() {
         return feeds;
+    }
+
+    public SlowLog slowCommands() {
+        return slowCommands;
+    }
+
+    public SlowLog slowQueries() {
+        return slowQueries;
     }
 
     /** Returns the size of the log entries that all groups keep in memory. */

@@ -3,8 +3,9 @@
 package io.consenso.runtime.internal.core.request;
 
 import io.consenso.PeerId;
-import io.consenso.internal.metrics.SlowLog;
+import io.consenso.internal.calls.SlowLog;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +13,14 @@ import org.jspecify.annotations.Nullable;
  * together, it times only the oldest.
  */
 public final class RequestTimes {
+    private static final List<String> COMMAND_STAGES =
+            List.of("in the queue", "for the commit", "behind earlier work", "in apply");
+    private static final List<String> QUERY_STAGES = List.of("for the leader", "behind earlier work", "in the query");
+
     private final ReplicaContext context;
     private final RequestCounts counts;
-    private final SlowLog commands = new SlowLog("in the queue", "for the commit", "behind earlier work", "in apply");
-    private final SlowLog queries = new SlowLog("for the leader", "behind earlier work", "in the query");
+    private final SlowLog commands;
+    private final SlowLog queries;
     private final Timeline committed = new Timeline();
 
     /** When the first entry was committed. The wait for the start of the group does not count. */
@@ -36,6 +41,8 @@ public final class RequestTimes {
     RequestTimes(ReplicaContext context, RequestCounts counts) {
         this.context = context;
         this.counts = counts;
+        commands = context.node().slowCommands();
+        queries = context.node().slowQueries();
     }
 
     /** Loop lane. */
@@ -63,6 +70,7 @@ public final class RequestTimes {
             String origin = client == null ? "" : " of the client " + client;
             commands.log(
                     context.name() + ": a command" + origin + " at entry " + index,
+                    COMMAND_STAGES,
                     arrived,
                     sent,
                     committedNanos,
@@ -83,6 +91,7 @@ public final class RequestTimes {
             String origin = read.isRemote() ? " of a client" : "";
             queries.log(
                     context.name() + ": a query" + origin,
+                    QUERY_STAGES,
                     arrived,
                     Math.max(arrived, read.grantedNanos),
                     sinceNanos,
