@@ -160,10 +160,11 @@ public final class KvStore implements StateMachine {
     }
 
     private Reply run(KvCommand command) {
-        return limit.isExceeded() && command.has(Op::needsMemory) ? MemoryLimit.FULL : execute(command);
+        return limit.isExceeded() && command.has(Op::needsMemory) ? MemoryLimit.FULL : execute(command, false);
     }
 
-    private Reply execute(KvCommand command) {
+    /** @param isAdmitted whether it is part of a transaction that began within the limit on the size */
+    private Reply execute(KvCommand command, boolean isAdmitted) {
         return switch (command.op()) {
             case GET -> bulkOrNil(map.get(command.arg(0)));
             case EXISTS ->
@@ -193,9 +194,9 @@ public final class KvStore implements StateMachine {
                         command.args().subList(1, command.args().size()));
             case TRANSACTION ->
                 command.args().size() > KvCommand.STEPS_MAX ? NOT_A_COMMAND : executeAll(command.steps());
-            case EXPIRE -> expire(command.arg(0), command.arg(1).toLong(), 0);
+            case EXPIRE -> expire(command.arg(0), command.arg(1).toLong(), 0, isAdmitted);
             case EXPIRE_IF ->
-                expire(command.arg(0), command.arg(1).toLong(), command.arg(2).get(0));
+                expire(command.arg(0), command.arg(1).toLong(), command.arg(2).get(0), isAdmitted);
             case PERSIST -> new Reply.Int(persist(command.arg(0)) ? 1 : 0);
             case TTL -> timeToLive(command.arg(0), command.arg(1).toLong());
             case TICK -> Reply.Status.OK;
@@ -221,9 +222,10 @@ public final class KvStore implements StateMachine {
             return NOT_A_COMMAND;
         }
         List<Reply> replies = new ArrayList<>();
+        boolean isAdmitted = !limit.isExceeded();
         long roomBytes = KvCommand.VALUE_BYTES_MAX;
         for (KvCommand step : steps) {
-            Reply reply = executeWithin(roomBytes, step);
+            Reply reply = executeWithin(roomBytes, step, isAdmitted);
             roomBytes -= reply.size() - Reply.FRAMING_BYTES;
             replies.add(reply);
         }
@@ -231,14 +233,14 @@ public final class KvStore implements StateMachine {
     }
 
     /** Refuses a write before it runs if the reply has no room for the old value, which would otherwise be lost. */
-    private Reply executeWithin(long roomBytes, KvCommand step) {
+    private Reply executeWithin(long roomBytes, KvCommand step, boolean isAdmitted) {
         try {
             if (!step.op().isRead()
                     && step.valuesInReply() > 0
                     && valueOrEmpty(step.key()).length() > roomBytes) {
                 return NO_ROOM_IN_REPLY;
             }
-            Reply reply = execute(step);
+            Reply reply = execute(step, isAdmitted);
             return reply.size() - Reply.FRAMING_BYTES > roomBytes ? NO_ROOM_IN_REPLY : reply;
         } catch (IndexOutOfBoundsException
                 | IllegalArgumentException
@@ -287,14 +289,14 @@ public final class KvStore implements StateMachine {
         return new Reply.Array(List.of(Reply.bulk(Long.toString(next)), new Reply.Array(found)));
     }
 
-    private Reply expire(Bytes key, long millis, int conditions) {
+    private Reply expire(Bytes key, long millis, int conditions, boolean isAdmitted) {
         OptionalLong old = expiries.of(key);
         if (map.get(key) == null || !ExpireIf.allow(conditions, old, nowMillis + millis)) {
             return new Reply.Int(0);
         }
         if (millis <= 0) {
             remove(key);
-        } else if (old.isPresent() || limit.admitsExpiry(key)) {
+        } else if (isAdmitted || old.isPresent() || limit.admitsExpiry(key)) {
             expireAt(key, nowMillis + millis);
         } else {
             return MemoryLimit.FULL;

@@ -112,6 +112,13 @@ class RedisRulesTest {
     }
 
     @Test
+    void aTransactionThatFillsTheStoreStillSetsItsTimeToLive() throws IOException {
+        String set = request("SET", "k", "v".repeat(2 << 20));
+        assertThat(raw("CONFIG SET maxmemory 1\nMULTI\nSET a v\n" + set + "EXPIRE k 900\nEXEC\nEXPIRE a 900\n"))
+                .endsWith("*3\r\n+OK\r\n+OK\r\n:1\r\n" + OOM);
+    }
+
+    @Test
     void aGroupOfVersion2GetsOnlyCommandsThatItKnows() throws IOException {
         stop();
         start(2);
