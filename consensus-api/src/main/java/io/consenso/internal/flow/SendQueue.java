@@ -182,10 +182,10 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long extraNanos(long nowNanos) {
         long leftNanos = lastDeadlineNanos - nowNanos;
         long ageNanos = Math.max(0, timeoutNanos - leftNanos);
-        if (ageNanos < timeoutNanos / 8
+        if (Math.min(ageNanos, nowNanos - arrivedAtNanos) < timeoutNanos / 8
                 || nowNanos < renewsUntilNanos
                 || shedding(nowNanos).isPresent()) {
-            // A gap in a steady load is not the end of a burst.
+            // A steady load is no burst, even if it has a gap, or its commands have aged in their clients.
             return 0;
         }
         // The oldest batch is probably applied in part.
@@ -193,7 +193,9 @@ public final class SendQueue<T extends SendQueue.Item> {
         double neededNanos = window.nanosOfOthers()
                 + window.workNanosWith(commands)
                 - Math.min((double) doneNanos, window.workNanosWith(0));
-        boolean canSucceed = !shedder.isShedding() && neededNanos < (double) leftNanos;
+        // Among many senders, each has gaps, and each would find that its own commands fit.
+        boolean isBurst = !window.isCrowded() || hasLoadEnded(nowNanos);
+        boolean canSucceed = isBurst && !shedder.isShedding() && neededNanos < (double) leftNanos;
         return canSucceed ? ageNanos + doneNanos : 0;
     }
 

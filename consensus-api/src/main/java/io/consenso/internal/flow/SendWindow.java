@@ -99,6 +99,11 @@ final class SendWindow {
         return Math.max(0, (double) (last.nanos() - 2 * commitNanos) - (double) last.commands() * (double) applyNanos);
     }
 
+    /** Returns whether the windows of other senders add up to a large part of the timeout. */
+    boolean isCrowded() {
+        return nanosOfOthers() > timeoutNanos / 5.0;
+    }
+
     void setCostHidden(boolean isHidden) {
         isCostHidden = isHidden;
     }
@@ -126,7 +131,7 @@ final class SendWindow {
 
     long freeCommands(long extraNanos, long nowNanos) {
         // The state machine needs work for the time of the commits, unless other senders bring it.
-        long workNanos = backlogNanos + Math.max(0, 3 * commitNanos - (long) nanosOfOthers());
+        long workNanos = backlogNanos / (isCrowded() ? 2 : 1) + Math.max(0, 3 * commitNanos - (long) nanosOfOthers());
         long applicable = 1 + (workNanos + extraNanos) / Math.max(1, applyNanos);
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
         long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);

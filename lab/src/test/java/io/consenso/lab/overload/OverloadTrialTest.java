@@ -36,6 +36,7 @@ final class OverloadTrialTest {
         "RAFT, 1811, several senders are far apart",
         "RAFT, 2328, distant senders share a slow state machine",
         "PAXOS, 2445, two followers begin together on a narrow link",
+        "PAXOS, 5614, a steady load has aged in the queues of its clients",
         "PAXOS, 1850, a new leader learns values behind its own proposals"
     })
     void theGroupRecovers(Protocol protocol, long seed, String situation) {
