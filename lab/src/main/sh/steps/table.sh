@@ -164,6 +164,7 @@ tool remote          -    throughput short systems=consenso-paxos-plain,consenso
 tool large-state     -    large-state --mib=8 --seconds=1
 tool disk-state      -    disk-state --mib=40 --seconds=2
 tool archive         weed archive --s3 --mib=8 --rounds=1 --seconds=1
+tool restore         -    restore --partitions=2
 tool many-machines   -    many-machines --machines=20 --mib=1
 tool many-partitions -    many-partitions --partitions=6 --mib=1
 tool scale           -    scale --nodes=10 --partitions=50
