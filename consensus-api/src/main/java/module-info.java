@@ -78,6 +78,8 @@ module io.consenso.api {
             io.consenso.testkit;
     exports io.consenso.runtime.internal.core to
             io.consenso.testkit;
+    exports io.consenso.runtime.internal.feed to
+            consensus.cli;
     exports io.consenso.runtime.internal.history.store to
             consensus.cli,
             io.consenso.testkit;
@@ -94,6 +96,8 @@ module io.consenso.api {
             consensus.cli,
             io.consenso.partitions,
             io.consenso.testkit;
+    exports io.consenso.runtime.proto to
+            consensus.cli;
     exports io.consenso.spi;
 
     uses io.consenso.autopilot.WantedMembersProvider;
