@@ -163,7 +163,7 @@ final class SendWindow {
     }
 
     long byteRoom() {
-        return byteLimit.room(sentBytes - answeredBytes, isCostHidden);
+        return byteLimit.room(sentBytes - answeredBytes, commands(), isCostHidden);
     }
 
     /** Expired commands are not repeated. If they were lost, only the answer to a later one frees their places. */
