@@ -8,7 +8,7 @@ import io.consenso.examples.DirectoryTree;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.Archive;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
