@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Writes the results as tables and plots. */
@@ -26,6 +27,8 @@ final class Report {
     static final String RATE = "per s";
     static final String CPU = "cpu us";
     static final String ALLOCATED = "heap bytes";
+    static final String COMPLETED = "completed";
+    static final String COMPILER = "compiler s";
     private static final String P99 = "p99 ms";
 
     private final Path directory;
@@ -66,6 +69,7 @@ final class Report {
                 loads(test, bytes);
             }
         }
+        firstMinute();
         columns(
                 "Seconds until the throughput was steady, or the limit `warmup`; and until it had 80 % of its last value",
                 "warm-up", List.of("write s", "read s", "write s to 80 %", "read s to 80 %"));
@@ -90,15 +94,55 @@ final class Report {
                 System.getProperty("java.version"));
     }
 
+    /** Returns the slice of the first minute that ends this long after the first write. */
+    static Workload sliceUntil(int seconds) {
+        return new Workload((seconds - SystemRun.SLICE_SECONDS) + " to " + seconds + " s", 0, 0);
+    }
+
+    private void firstMinute() {
+        bySlice("writes completed / CPU seconds of the compilers", systems.keySet(), medians(COMPLETED, COMPILER));
+        bySlice(
+                "writes, divided by those of the best other library",
+                ownSystems(),
+                (system, slice) -> number(results.ratioToBestPeer(system, slice, COMPLETED, true)));
+        for (String build : Systems.buildsOf(systems.keySet())) {
+            bySlice(
+                    "writes, divided by those of " + build,
+                    ownSystems(),
+                    (system, slice) -> number(results.ratioToBuild(system, build, slice, COMPLETED)));
+        }
+    }
+
+    /** Adds a table with a row for each system and a column for each slice that was measured. */
+    private void bySlice(String title, Iterable<String> names, BiFunction<String, Workload, String> cell) {
+        List<Workload> slices = IntStream.rangeClosed(1, SystemRun.WRITE_SECONDS_MIN / SystemRun.SLICE_SECONDS)
+                .mapToObj(i -> sliceUntil(i * SystemRun.SLICE_SECONDS))
+                .filter(slice -> !results.distinct(slice.test(), Row::system).isEmpty())
+                .toList();
+        if (!slices.isEmpty()) {
+            table(
+                    "The first minute: " + title,
+                    slices.stream().map(Workload::test).toList(),
+                    names,
+                    system -> slices.stream()
+                            .map(slice -> cell.apply(system, slice))
+                            .toList());
+        }
+    }
+
+    private List<String> ownSystems() {
+        return systems.keySet().stream()
+                .filter(name -> !Systems.isPeer(name) && !Systems.isLimit(name))
+                .toList();
+    }
+
     private void loads(String test, int bytes) throws IOException {
         String title = test + ", " + bytes + " B";
         BiFunction<String, Workload, String> ratios =
                 (system, load) -> number(results.ratioToBestPeer(system, load, RATE, true))
                         + " / " + number(results.ratioToBestPeer(system, load, P99, false))
                         + " / " + number(results.ratioToBestPeer(system, load, CPU, false));
-        List<String> own = systems.keySet().stream()
-                .filter(name -> !Systems.isPeer(name) && !Systems.isLimit(name))
-                .toList();
+        List<String> own = ownSystems();
         byLoad(title + ": requests per second / p99 in ms", test, bytes, systems.keySet(), medians(RATE, P99));
         plot(title, RATE, test, bytes);
         plot(title, P99, test, bytes);

@@ -30,8 +30,10 @@ public final class SystemRun {
     private static final double STEADY = 1.05;
     private static final int STEADY_SLICES = 4;
 
-    /** While the compilers use the processors, the throughput can stay low for 20 s and then triple. */
-    private static final int WRITE_SECONDS_MIN = 40;
+    /** The report shows this time in slices. While the compilers work, the throughput can stay low and then triple. */
+    static final int WRITE_SECONDS_MIN = 60;
+
+    static final int SLICE_SECONDS = 10;
 
     /** The first reads invalidate compiled code, and the compilers are busy again for about 10 s. */
     private static final int READ_SECONDS_MIN = 16;
@@ -127,7 +129,9 @@ public final class SystemRun {
     /** Loads the system until its throughput has stopped rising. */
     private void warmUp(BenchCluster cluster, int bytes, boolean reads) throws Exception {
         Load load = Load.closedLoop(WARM_UP_IN_FLIGHT, bytes, reads);
-        try (BenchConnection connection = cluster.connect(cluster.leader(), load)) {
+        int leader = cluster.leader();
+        CpuTime cpu = cluster.cpuTime();
+        try (BenchConnection connection = cluster.connect(leader, load)) {
             RateCurve curve = new RateCurve();
             int slice = Math.min(plan.number("seconds"), 3);
             double best = 0;
@@ -138,6 +142,10 @@ public final class SystemRun {
                     steady++) {
                 for (int second = 0; second < slice; second++) {
                     curve.add(load.measure(1).perSecond());
+                    if (!reads && curve.seconds() % SLICE_SECONDS == 0 && curve.seconds() <= WRITE_SECONDS_MIN) {
+                        printSlice(curve, cpu.used());
+                        cpu = cluster.cpuTime();
+                    }
                 }
                 if (curve.meanOfLast(slice) > best * STEADY) {
                     best = curve.meanOfLast(slice);
@@ -149,6 +157,12 @@ public final class SystemRun {
             print("warm-up", 0, 0, test + " s to 80 %", curve.secondsToMostOfFullSpeed());
             System.out.println(Row.CURVE + test + ", " + curve);
         }
+    }
+
+    private void printSlice(RateCurve curve, CpuTime.Used used) {
+        String test = Report.sliceUntil(curve.seconds()).test();
+        print(test, 0, 0, Report.COMPLETED, curve.meanOfLast(SLICE_SECONDS) * SLICE_SECONDS);
+        print(test, 0, 0, Report.COMPILER, used.compilerNanos() / 1e9);
     }
 
     private double measure(BenchCluster cluster, String test, int inFlight, int bytes, Load load) throws Exception {

@@ -79,4 +79,23 @@ class ReportTest {
         assertThat(lines).hasSize(5).contains("1,jgroups-raft,write,64,128,p99 ms,3.000");
         assertThat(Row.parse(lines.get(1)).toString()).isEqualTo(lines.get(1));
     }
+
+    @Test
+    void theFirstMinuteHasAColumnForEachSliceThatWasMeasured(@TempDir Path directory) throws Exception {
+        Map<String, String> systems = new LinkedHashMap<>();
+        Map.of("consenso-raft", 600, "consenso-raft@old", 200, "jgroups-raft", 400)
+                .forEach((system, writes) -> {
+                    systems.put(system, "");
+                    results.add(new Row(1, system, Report.sliceUntil(10).test(), 0, 0, Report.COMPLETED, writes));
+                    results.add(new Row(1, system, Report.sliceUntil(10).test(), 0, 0, Report.COMPILER, 7));
+                    results.add(new Row(1, system, Report.sliceUntil(20).test(), 0, 0, Report.COMPLETED, 800));
+                });
+
+        new Report(directory, "", results, systems).write(List.of());
+
+        assertThat(directory.resolve("report.md"))
+                .content()
+                .contains("| system | 0 to 10 s | 10 to 20 s |\n", "| consenso-raft | 600 / 7.00 | 800 / - |")
+                .contains("| consenso-raft | 1.50 | 1.00 |", "| consenso-raft | 3.00 | 1.00 |");
+    }
 }
