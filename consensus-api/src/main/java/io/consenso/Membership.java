@@ -5,6 +5,7 @@ package io.consenso;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -140,6 +141,24 @@ public record Membership(
         SortedMap<PeerId, Member> members = new TreeMap<>();
         sorted.forEach(peer -> members.put(peer, new Member(members.size() + 1, 0, "", witnesses.contains(peer))));
         return members;
+    }
+
+    // Each poll compares a membership with itself. The JIT compiler would expand the whole generated method there.
+    @Override
+    public boolean equals(Object other) {
+        return this == other
+                || (other instanceof Membership that
+                        && index == that.index
+                        && numbered == that.numbered
+                        && voters.equals(that.voters)
+                        && learners.equals(that.learners)
+                        && change.equals(that.change)
+                        && members.equals(that.members));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(index, voters, learners, change, members, numbered);
     }
 
     private static SortedSet<PeerId> copy(SortedSet<PeerId> peers) {

@@ -41,8 +41,9 @@ public interface Log extends LogView {
         }
 
         /** Returns whether the batch changes nothing. */
+        @SuppressWarnings("ShortCircuitBoolean") // a new branch at the first compaction would discard compiled code
         public boolean isEmpty() {
-            return !mustBeDurable() && compactTo.isEmpty();
+            return hardState.isEmpty() & truncateFrom.isEmpty() & entries.isEmpty() & compactTo.isEmpty();
         }
 
         /**

@@ -301,7 +301,10 @@ final class RaftEngine implements Engine<Message> {
     public void persisted(long batch) {
         state.persisted(batch);
         role.persisted();
-        countVotes();
+        // Tested here too, so that the JIT compiler leaves the election out of each write.
+        if (role instanceof Candidate) {
+            countVotes();
+        }
     }
 
     @Override

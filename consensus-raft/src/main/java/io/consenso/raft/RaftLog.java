@@ -264,15 +264,14 @@ final class RaftLog {
     }
 
     /** Returns the changes since the last call. The {@link LogView} contains them from now on. */
+    @SuppressWarnings("ShortCircuitBoolean") // the first compaction would take a new branch, and discard compiled code
     Log.Batch drain(Optional<Bytes> hardState) {
-        if (hardState.isEmpty() && fresh.isEmpty() && truncateFrom.isEmpty() && compactTo.isEmpty()) {
+        if (hardState.isEmpty() & fresh.isEmpty() & truncateFrom.isEmpty() & compactTo.isEmpty()) {
             return Log.Batch.EMPTY;
         }
         Log.Batch batch = new Log.Batch(hardState, truncateFrom, ReusedLists.take(fresh), compactTo);
-        if (truncateFrom.isPresent() || compactTo.isPresent()) {
-            truncateFrom = OptionalLong.empty();
-            compactTo = Optional.empty();
-        }
+        truncateFrom = OptionalLong.empty();
+        compactTo = Optional.empty();
         return batch;
     }
 

@@ -14,7 +14,8 @@ public final class LongPairs {
     public LongPairs() {}
 
     public boolean isEmpty() {
-        return size == 0;
+        // With ==, the JIT compiler assumes that a loop over this never starts empty, and must translate it again.
+        return size <= 0;
     }
 
     public int size() {

@@ -15,7 +15,8 @@ public final class LongQueue {
     }
 
     public boolean isEmpty() {
-        return size == 0;
+        // With ==, the JIT compiler assumes that a loop over this never starts empty, and must translate it again.
+        return size <= 0;
     }
 
     public void add(long value) {

@@ -268,8 +268,9 @@ public final class Records {
     }
 
     /** Returns the changes since the last call. The {@link LogView} contains them from now on. */
+    @SuppressWarnings("ShortCircuitBoolean") // the first compaction would take a new branch, and discard compiled code
     public Log.Batch drain(Optional<Bytes> hardState) {
-        if (hardState.isEmpty() && fresh.isEmpty() && compactTo.isEmpty()) {
+        if (hardState.isEmpty() & fresh.isEmpty() & compactTo.isEmpty()) {
             return Log.Batch.EMPTY;
         }
         Log.Batch batch = new Log.Batch(hardState, OptionalLong.empty(), fresh.values(), compactTo);
@@ -277,9 +278,7 @@ public final class Records {
             batch.entries().forEach(entry -> unreadable.remove(entry.index()));
         }
         fresh.clear();
-        if (compactTo.isPresent()) {
-            compactTo = Optional.empty();
-        }
+        compactTo = Optional.empty();
         return batch;
     }
 }

@@ -361,7 +361,7 @@ public final class ApplyLane implements StateRestore {
 
     @Override
     public void submitSlow(Runnable task) {
-        tasks.submit(tasks.timed(task), true);
+        tasks.submit(tasks.timed(task::run), true);
     }
 
     @Override

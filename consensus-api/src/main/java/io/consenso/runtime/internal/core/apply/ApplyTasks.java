@@ -3,7 +3,9 @@
 package io.consenso.runtime.internal.core.apply;
 
 import io.consenso.runtime.internal.node.ReplicaHost;
+import io.consenso.runtime.internal.node.Steps;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings.Action;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,12 +49,12 @@ final class ApplyTasks {
     }
 
     /** Returns a task for {@link #submit}. */
-    Runnable timed(Runnable task) {
+    Runnable timed(Action<RuntimeException> task) {
         return lane.repeated(() -> {
             long start = host.nanoTime();
             busySinceNanos = start;
             reportTask();
-            task.run();
+            Steps.run(task);
             busySinceNanos = Long.MAX_VALUE;
             isQuick = isUnmeasured ? isQuick : host.nanoTime() - start < QUICK_NANOS;
             isUnmeasured = false;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * The log as seen by the engine and the apply lane. It includes entries that are not durable yet. Recent entries are in
@@ -29,6 +30,9 @@ public final class LogTail implements LogView {
 
     /** What the objects of an entry take beyond {@link Entry#size}. */
     static final int ENTRY_COST_BYTES = 96;
+
+    /** A branch for this rare case would make the JIT compiler discard the code of the loop at the first snapshot. */
+    private final Consumer<LogPosition> compacting = this::compact;
 
     private final Log log;
     private final long cacheBytes;
@@ -47,7 +51,7 @@ public final class LogTail implements LogView {
     private int memoryEntries;
     private long changedFrom = Long.MAX_VALUE;
     private volatile long unsyncedBytes;
-    private int unsyncedEntries;
+    private long unsyncedMemoryBytes;
 
     /** For each write in progress: its batch, its lowest index, and the number and the size of its entries. */
     private final LongQueue inFlight = new LongQueue();
@@ -78,9 +82,7 @@ public final class LogTail implements LogView {
         if (change.truncateFrom().isPresent()) {
             truncate(change.truncateFrom().getAsLong());
         }
-        if (change.compactTo().isPresent()) {
-            compact(change.compactTo().get());
-        }
+        change.compactTo().ifPresent(compacting);
         if (!change.entries().isEmpty()) {
             long bytes = Entry.sizeOf(change.entries());
             inFlight.add(batch);
@@ -88,7 +90,7 @@ public final class LogTail implements LogView {
             inFlight.add(change.entries().size());
             inFlight.add(bytes);
             unsyncedBytes += bytes;
-            unsyncedEntries += change.entries().size();
+            unsyncedMemoryBytes += bytes + (long) change.entries().size() * ENTRY_COST_BYTES;
             for (int i = 0; i < change.entries().size(); i++) {
                 Entry entry = change.entries().get(i);
                 if (entry.index() > floor.index()) {
@@ -103,8 +105,10 @@ public final class LogTail implements LogView {
         while (!inFlight.isEmpty() && inFlight.get(0) <= batch) {
             inFlight.remove();
             inFlight.remove();
-            unsyncedEntries -= (int) inFlight.remove();
-            unsyncedBytes -= inFlight.remove();
+            long entries = inFlight.remove();
+            long bytes = inFlight.remove();
+            unsyncedBytes -= bytes;
+            unsyncedMemoryBytes -= bytes + entries * ENTRY_COST_BYTES;
         }
         if (!rewritten.isEmpty()) {
             rewritten.values().removeIf(write -> write.batch() <= batch);
@@ -138,7 +142,7 @@ public final class LogTail implements LogView {
 
     /** Returns the memory of the entries that are not durable yet, in bytes. */
     long unsyncedMemoryBytes() {
-        return unsyncedBytes + (long) unsyncedEntries * ENTRY_COST_BYTES;
+        return unsyncedMemoryBytes;
     }
 
     /** Removes durable entries from memory until {@link #cachedBytes} is at most this. */

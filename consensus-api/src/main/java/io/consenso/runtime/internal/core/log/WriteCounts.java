@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.log;
 
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.proto.PeerStorage;
@@ -64,9 +65,9 @@ public final class WriteCounts {
         long truncated = Math.max(0, lastIndex + 1 - change.truncateFrom().orElse(Long.MAX_VALUE));
         offset += truncated;
         // A compaction alone is not synced.
-        boolean skips =
-                change.compactTo().isPresent() && change.compactTo().get().index() > lastIndex;
-        boolean isDue = !change.entries().isEmpty() && lastIndex - storedAtIndex >= STORED_EVERY;
+        boolean skips = change.compactTo().map(LogPosition::index).orElse(0L) > lastIndex;
+        boolean isDue =
+                lastIndex - storedAtIndex >= STORED_EVERY && !change.entries().isEmpty();
         if (isDue) {
             storedAtIndex = lastIndex;
         }

@@ -199,13 +199,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
         if (envelope.kind() == Envelope.Kind.FORWARD) {
             onForward(envelope.content());
-            return;
-        }
-        for (LoopTask task : tasks.all()) {
-            if (task.handles(envelope.kind())) {
-                task.activate();
-                task.receive(from, envelope, context.host().nanoTime());
-            }
+        } else {
+            tasks.receive(from, envelope, context.host());
         }
     }
 

@@ -4,10 +4,12 @@ package io.consenso.runtime.internal.core.loop;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.Steps;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Account;
 import io.consenso.spi.MemoryBudget.Use;
+import io.consenso.spi.Surroundings.Action;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
@@ -49,9 +51,7 @@ public final class Inbox {
     private volatile boolean isClosed;
 
     /** An input for the engine. */
-    public interface Input {
-        void run() throws Exception;
-
+    public interface Input extends Action<Exception> {
         /** Called in place of {@link #run} if the replica has stopped. */
         default void discard() {}
     }
@@ -80,7 +80,7 @@ public final class Inbox {
         @Override
         void run(Handler handler) throws Exception {
 
-            input.run();
+            Steps.run(input);
         }
 
         @Override

@@ -4,8 +4,10 @@ package io.consenso.runtime.internal.core.loop;
 
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.ReplicaHost;
+import io.consenso.runtime.internal.node.Steps;
 import io.consenso.spi.Host;
 import io.consenso.spi.LendingThread;
+import io.consenso.spi.Surroundings.Action;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /** Runs the loop of a replica when it has an input or a timer is due, until the replica stops. */
@@ -20,7 +22,7 @@ public final class LoopLane {
     private final LoopTimer timer;
     private final Runnable running;
     private final Runnable passEnded = this::onPassEnded;
-    private final Runnable step;
+    private final Action<RuntimeException> step;
 
     /** 1 while a run is scheduled and has not begun, and before the start. */
     private volatile int scheduled = 1;
@@ -46,7 +48,7 @@ public final class LoopLane {
         AFTER_PASS
     }
 
-    LoopLane(ReplicaContext context, Runnable step) {
+    LoopLane(ReplicaContext context, Action<RuntimeException> step) {
         this.step = step;
         lane = context.host().lightLane(context.name() + "-loop");
         running = lane.repeated(this::run);
@@ -139,7 +141,7 @@ public final class LoopLane {
         RUNS.lazySet(this, runs + 1);
         scheduled = 0;
         if (!stopped) {
-            step.run();
+            Steps.run(step);
             if (!inbox.isEmpty()) {
                 wake(Place.HERE);
             }

@@ -7,6 +7,9 @@ import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.wire.DigestSample;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.spi.Host;
+import io.consenso.spi.MalformedFrameException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Knows which tasks of a replica are active, and calls them in the order of their list. Each set of tasks is a {@code
  * long} with one bit for each task. Loop lane only, unless a method says otherwise.
  */
+@SuppressWarnings("EnumOrdinal") // an EnumMap would box the sets of each replica
 final class LoopTasks {
     private static final AtomicLongFieldUpdater<LoopTasks> ANNOUNCED =
             AtomicLongFieldUpdater.newUpdater(LoopTasks.class, "announced");
@@ -24,6 +28,10 @@ final class LoopTasks {
 
     private LoopTask[] all = {};
     private long withEnvelopeFields;
+
+    /** The tasks that handle each kind of frame, by its ordinal. */
+    private final long[] handlers = new long[Envelope.Kind.values().length];
+
     private volatile long announced = ALL;
     private long active;
 
@@ -47,6 +55,18 @@ final class LoopTasks {
         for (int i = 0; i < all.length; i++) {
             all[i].bit = 1L << i;
             withEnvelopeFields |= all[i] instanceof EnvelopeFields ? all[i].bit : 0;
+            for (Envelope.Kind kind : Envelope.Kind.values()) {
+                handlers[kind.ordinal()] |= all[i].handles(kind) ? all[i].bit : 0;
+            }
+        }
+    }
+
+    /** Passes a frame to the tasks that handle its kind. */
+    void receive(PeerId from, Envelope envelope, Host host) throws MalformedFrameException {
+        for (long left = handlers[envelope.kind().ordinal()]; left != 0; left &= left - 1) {
+            LoopTask task = all[Long.numberOfTrailingZeros(left)];
+            task.activate();
+            task.receive(from, envelope, host.nanoTime());
         }
     }
 
@@ -69,13 +89,19 @@ final class LoopTasks {
     /** Activates the tasks that have reached a deadline, and runs the step before the tick. */
     void activateDue(long nowNanos) {
         if (nowNanos >= firstDueAt) {
-            for (int i = 0; i < all.length; i++) {
-                activate(nowNanos >= dueAt[i] ? 1L << i : 0);
-            }
+            activate(dueTasks(nowNanos));
         }
         for (int i = nextActive(0); i < all.length; i = nextActive(i + 1)) {
             all[i].beforeTick(nowNanos);
         }
+    }
+
+    private long dueTasks(long nowNanos) {
+        long due = 0;
+        for (int i = 0; i < all.length; i++) {
+            due |= nowNanos >= dueAt[i] ? 1L << i : 0;
+        }
+        return due;
     }
 
     /** Reads the set anew for each task, because an earlier task may activate a later one. */

@@ -17,7 +17,6 @@ import io.consenso.spi.Log;
 import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -160,7 +159,7 @@ public final class ReadyExecutor<M> {
      * voters during a change. And a witness gets an entry only after a voter with data has stored it.
      */
     private boolean needsAcknowledgement(Membership members) {
-        if (!Objects.equals(members, checkedMembers)) {
+        if (!members.equals(checkedMembers)) {
             checkedMembers = members;
             needsAcknowledgement = protocol.writeQuorum(members) > 1
                     && members.change().isEmpty()
