@@ -122,7 +122,10 @@ public abstract class LoopTask {
     /** Runs when the result of the poll is processed. */
     protected void afterPoll(Progress progress, long nowNanos) {}
 
-    /** Returns whether frames of this kind go to {@link #receive}. */
+    /**
+     * Returns whether frames of this kind go to {@link #receive}. The starting thread asks once for each kind, before
+     * {@link #onStart}, so the result must not depend on state that changes.
+     */
     protected boolean handles(Envelope.Kind kind) {
         return false;
     }
