@@ -61,6 +61,7 @@ final class KeyValueProgram {
     private final Set<String> keys = new TreeSet<>();
     private final Socket socket;
     private final BufferedReader replies;
+    private boolean isInTransaction;
 
     private KeyValueProgram(Draft draft, List<String> ids, boolean hasPartitions) throws IOException {
         this.draft = draft;
@@ -176,16 +177,29 @@ final class KeyValueProgram {
     /** Returns a value in quotes, "none", or the line of another reply. */
     private String send(String command) throws IOException {
         Stream.of(command.split(" ")).filter(word -> word.contains(":")).forEach(keys::add);
-        if (hasPartitions) {
+        if (hasPartitions && !isInTransaction) {
             // The node then serves a key of any partition.
             exchange("ASKING");
         }
+        isInTransaction = command.equals("MULTI") || (isInTransaction && !command.equals("EXEC"));
         return exchange(command);
     }
 
     private String exchange(String command) throws IOException {
         socket.getOutputStream().write((command + "\r\n").getBytes(UTF_8));
+        return readReply();
+    }
+
+    /** Returns only the first line of an array, or an error in it. */
+    private String readReply() throws IOException {
         String line = replies.readLine();
+        if (line.startsWith("*")) {
+            for (int left = Integer.parseInt(line.substring(1)); left > 0; left--) {
+                String element = readReply();
+                line = element.startsWith("-") ? element : line;
+            }
+            return line;
+        }
         if (line.equals("$-1")) {
             return "none";
         }

@@ -92,7 +92,9 @@ class ReleasedApiTest {
                     release,
                     list(Releases.directory(release).resolve("api"), ".*").size());
         }
-        assertThat(modules).as(PROMISE).isEqualTo(Map.of("0.1", 7, "0.2", 9, "0.3", 13, "0.4", 17, "0.5", 18));
+        assertThat(modules)
+                .as(PROMISE)
+                .isEqualTo(Map.of("0.1", 7, "0.2", 9, "0.3", 13, "0.4", 17, "0.5", 18, "0.6", 18));
     }
 
     private static List<String> breaks(String release) throws IOException {

@@ -126,6 +126,15 @@ class ReleasedProgramsTest {
                 """);
     }
 
+    @Test
+    void theProgramWithTracesCompilesAndRuns() throws IOException, InterruptedException {
+        assertPrints("0.6", """
+                consenso.call: command echo
+                consenso.call: query echo
+                consenso.call: command orders
+                """);
+    }
+
     private void assertPrints(String release, String expected) throws IOException, InterruptedException {
         compile(release, writeSources(programs(release)));
 
