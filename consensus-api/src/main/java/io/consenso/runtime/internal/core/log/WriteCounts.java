@@ -64,7 +64,7 @@ public final class WriteCounts {
     boolean count(Log.Batch change, long lastIndex) {
         long truncated = Math.max(0, lastIndex + 1 - change.truncateFrom().orElse(Long.MAX_VALUE));
         offset += truncated;
-        // A compaction alone is not synced.
+        // A compaction alone is not synced. It has no branch of its own, which would discard the compiled loop.
         boolean skips = change.compactTo().map(LogPosition::index).orElse(0L) > lastIndex;
         boolean isDue =
                 lastIndex - storedAtIndex >= STORED_EVERY && !change.entries().isEmpty();

@@ -55,8 +55,10 @@ final class LoopTasks {
         for (int i = 0; i < all.length; i++) {
             all[i].bit = 1L << i;
             withEnvelopeFields |= all[i] instanceof EnvelopeFields ? all[i].bit : 0;
-            for (Envelope.Kind kind : Envelope.Kind.values()) {
-                handlers[kind.ordinal()] |= all[i].handles(kind) ? all[i].bit : 0;
+        }
+        for (Envelope.Kind kind : Envelope.Kind.values()) {
+            for (LoopTask task : all) {
+                handlers[kind.ordinal()] |= task.handles(kind) ? task.bit : 0;
             }
         }
     }
