@@ -48,9 +48,13 @@ property() {
   sed -n "s:.*<$1>\([0-9].*\)</$1>.*:\1:p" "$root/pom.xml" | head -n 1
 }
 
-# Prints the numbers of the releases that have a commit, the oldest first.
+# Prints the number and the commit of each release that has a commit, the oldest first.
+released_commits() {
+  awk '/^[0-9]/ && $2 != "-" { print $1, $2 }' "$root/tests/compatibility/releases.txt"
+}
+
 releases() {
-  awk '/^[0-9]/ && $2 != "-" { print $1 }' "$root/tests/compatibility/releases.txt"
+  released_commits | cut -d ' ' -f 1
 }
 
 # commit_of RELEASE: prints the whole commit of a release, given its number or the beginning of that commit.
@@ -61,7 +65,7 @@ commit_of() {
       echo "$commit"
       return
     fi
-  done < <(grep '^[0-9].*[^-]$' "$root/tests/compatibility/releases.txt")
+  done < <(released_commits)
   echo "'$1' is not one of the releases: $(releases | xargs)" >&2
   return 2
 }
