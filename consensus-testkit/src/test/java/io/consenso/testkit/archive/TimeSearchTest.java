@@ -16,6 +16,7 @@ import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.GroupVersion;
 import io.consenso.spi.Entry;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,14 @@ class TimeSearchTest extends ArchiveFixture {
             assertThat(indexAt(index * 10_000 - 1)).isEqualTo(index - 1);
             assertThat(indexAt(index * 10_000)).isEqualTo(index);
         }
+    }
+
+    @Test
+    void readsTheTimeOfAChangeAsRelease06StoresIt() throws IOException {
+        add(version(0).mergeFrom(HexFormat.of().parseHex("60c0b802")));
+        writer.heartbeat(4, 90_000);
+        assertThat(indexAt(39_999)).isEqualTo(3);
+        assertThat(indexAt(40_000)).isEqualTo(4);
     }
 
     @Test
