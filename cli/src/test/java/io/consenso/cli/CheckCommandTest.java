@@ -19,13 +19,13 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,13 +58,8 @@ class CheckCommandTest {
 
     CheckCommandTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        while (addresses.size() < IDS.size()) {
-            try (ServerSocket probe = new ServerSocket(0)) {
-                InetSocketAddress address = InetSocketAddress.createUnresolved("127.0.0.1", probe.getLocalPort());
-                if (!addresses.containsValue(address)) {
-                    addresses.put(PeerId.of(IDS.get(addresses.size())), address);
-                }
-            }
+        for (String id : IDS) {
+            addresses.put(PeerId.of(id), InetSocketAddress.createUnresolved("127.0.0.1", FreePorts.next()));
         }
     }
 

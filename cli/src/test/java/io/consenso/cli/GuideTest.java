@@ -18,13 +18,13 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,11 +66,7 @@ class GuideTest {
     GuideTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         while (ports.size() < IDS.size()) {
-            try (ServerSocket probe = new ServerSocket(0)) {
-                if (!ports.contains(probe.getLocalPort())) {
-                    ports.add(probe.getLocalPort());
-                }
-            }
+            ports.add(FreePorts.next());
         }
     }
 

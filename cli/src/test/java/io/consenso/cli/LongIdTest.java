@@ -12,13 +12,12 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -41,11 +40,8 @@ class LongIdTest {
 
     LongIdTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        try (ServerSocket a = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket b = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            addressOfA = "127.0.0.1:" + a.getLocalPort();
-            addressOfB = "127.0.0.1:" + b.getLocalPort();
-        }
+        addressOfA = "127.0.0.1:" + FreePorts.next();
+        addressOfB = "127.0.0.1:" + FreePorts.next();
     }
 
     @ParameterizedTest

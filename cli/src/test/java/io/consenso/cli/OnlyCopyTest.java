@@ -19,6 +19,7 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,13 +174,7 @@ final class OnlyCopyTest {
     @Test
     void recoverContinuesAnIntactGroupBesideADamagedOne(@TempDir Path lost) throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        Map<PeerId, InetSocketAddress> addresses;
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback)) {
-            addresses = Map.of(
-                    A, new InetSocketAddress(loopback, a.getLocalPort()),
-                    B, new InetSocketAddress(loopback, b.getLocalPort()));
-        }
+        Map<PeerId, InetSocketAddress> addresses = Map.of(A, FreePorts.nextAddress(), B, FreePorts.nextAddress());
         try (Node a = start(A, addresses, data);
                 Node b = start(B, addresses, lost)) {
             Replica first = replica(a);

@@ -23,13 +23,12 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,11 +95,7 @@ final class PartitionedNodes implements AutoCloseable {
     PartitionedNodes(Path directory) throws IOException {
         this.directory = directory;
         while (ports.size() < 5) {
-            try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                if (!ports.containsValue(probe.getLocalPort())) {
-                    ports.put(Character.toString('a' + ports.size()), probe.getLocalPort());
-                }
-            }
+            ports.put(Character.toString('a' + ports.size()), FreePorts.next());
         }
     }
 

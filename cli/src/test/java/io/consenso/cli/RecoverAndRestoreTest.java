@@ -14,6 +14,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,11 +61,8 @@ class RecoverAndRestoreTest {
 
     @BeforeEach
     void startGroup() throws Exception {
-        try (ServerSocket a = new ServerSocket(0, 1, LOOPBACK);
-                ServerSocket b = new ServerSocket(0, 1, LOOPBACK)) {
-            addresses.put(A, new InetSocketAddress(LOOPBACK, a.getLocalPort()));
-            addresses.put(B, new InetSocketAddress(LOOPBACK, b.getLocalPort()));
-        }
+        addresses.put(A, FreePorts.nextAddress());
+        addresses.put(B, FreePorts.nextAddress());
         Replica a = start(A);
         start(B);
         a.propose(Bytes.EMPTY).get();

@@ -26,15 +26,14 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.Tables;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import io.consenso.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -77,12 +76,7 @@ final class StateCommandsTest {
 
     private void startNodes(int count) throws IOException {
         while (peers.size() < count) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                var address = new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
-                if (!peers.containsValue(address)) {
-                    peers.put(PeerId.of(Character.toString('a' + peers.size())), address);
-                }
-            }
+            peers.put(PeerId.of(Character.toString('a' + peers.size())), FreePorts.nextAddress());
         }
         for (PeerId id : peers.keySet()) {
             NettyOptions.Builder network = NettyOptions.builder(id, peers).frameBytesMax(8 << 20);

@@ -17,6 +17,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.GroupRemoval;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,9 +119,7 @@ final class StateInFilesTest {
 
     private Node start(Path directory) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket free = new ServerSocket(0, 1, loopback)) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.next();
         NettyOptions network = NettyOptions.builder(A, Map.of(A, new InetSocketAddress(loopback, port)))
                 .build();
         RocksOptions small = RocksOptions.builder().journalBytesMax(256 << 10).build();

@@ -3,12 +3,10 @@
 package io.consenso.transport.netty;
 
 import io.consenso.PeerId;
+import io.consenso.tests.fixtures.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,16 +76,9 @@ public final class Cluster implements AutoCloseable {
     }
 
     static Map<PeerId, InetSocketAddress> freeAddresses(List<PeerId> ids) throws IOException {
-        List<ServerSocket> probes = new ArrayList<>();
         Map<PeerId, InetSocketAddress> addresses = new HashMap<>();
         for (PeerId id : ids) {
-            // Keep all sockets open until the last port is found, so that no port is returned twice.
-            ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            probes.add(probe);
-            addresses.put(id, new InetSocketAddress(InetAddress.getLoopbackAddress(), probe.getLocalPort()));
-        }
-        for (ServerSocket probe : probes) {
-            probe.close();
+            addresses.put(id, FreePorts.nextAddress());
         }
         return addresses;
     }

@@ -19,16 +19,14 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.tests.fixtures.RealGroup;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -131,16 +129,8 @@ class RealPartitionsTest {
     @Test
     @Tag("long")
     void aNodeReplacesAnotherAndRestarts(@TempDir Path directory) throws Exception {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        List<ServerSocket> free = new ArrayList<>();
         for (String id : List.of("a", "b", "c", "d")) {
-            free.add(new ServerSocket(0, 1, loopback));
-            addresses.put(
-                    PeerId.of(id),
-                    new InetSocketAddress(loopback, free.get(free.size() - 1).getLocalPort()));
-        }
-        for (ServerSocket socket : free) {
-            socket.close();
+            addresses.put(PeerId.of(id), FreePorts.nextAddress());
         }
         want("a", "b", "c");
         List<Partitions> founders = List.of(start(directory, "a"), start(directory, "b"), start(directory, "c"));

@@ -12,9 +12,8 @@ import io.consenso.shedlock.ShedLockMachine;
 import io.consenso.spring.boot.ConsensoAutoConfiguration;
 import io.consenso.spring.boot.ReplicatedGroup;
 import io.consenso.spring.integration.ConsensoLeaderInitiator;
+import io.consenso.tests.fixtures.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -190,10 +189,7 @@ class LocksAutoConfigurationTest {
     @Test
     @Tag("process")
     void aMemberAndARemoteClientShareLocksAndRoles(@TempDir Path directory) throws IOException {
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        String address = "127.0.0.1:" + FreePorts.next();
         ApplicationContextRunner candidate = new ApplicationContextRunner()
                 .withConfiguration(LOCKS)
                 .withConfiguration(AutoConfigurations.of(ConsensoAutoConfiguration.class))

@@ -14,11 +14,10 @@ import io.consenso.GroupCalls;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.runtime.Node;
+import io.consenso.tests.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -91,9 +90,7 @@ class SslBundleTest {
 
     SslBundleTest(@TempDir Path directory) throws Exception {
         this.directory = directory;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
+        address = "127.0.0.1:" + FreePorts.next();
         issue("ours");
     }
 

@@ -5,11 +5,10 @@ package io.consenso.tests.runtime.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,10 +90,10 @@ class SmallNodeTest {
     }
 
     private static List<String> freePorts(int count) throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            List<String> ports = count == 1 ? new ArrayList<>() : freePorts(count - 1);
-            ports.add(Integer.toString(socket.getLocalPort()));
-            return ports;
+        List<String> ports = new ArrayList<>();
+        while (ports.size() < count) {
+            ports.add(Integer.toString(FreePorts.next()));
         }
+        return ports;
     }
 }

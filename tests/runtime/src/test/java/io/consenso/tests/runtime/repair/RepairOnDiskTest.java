@@ -11,14 +11,13 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.tests.runtime.fixture.EngineTest;
 import io.consenso.tests.runtime.fixture.HookedMachine;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,13 +42,7 @@ class RepairOnDiskTest extends EngineTest {
 
     @Test
     void oneOfTwoNodesCopiesOldEntriesAndItsLastOne() throws Exception {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback)) {
-            addresses = Map.of(
-                    A, new InetSocketAddress(loopback, a.getLocalPort()),
-                    B, new InetSocketAddress(loopback, b.getLocalPort()));
-        }
+        addresses = Map.of(A, FreePorts.nextAddress(), B, FreePorts.nextAddress());
         try (Node a = start(A);
                 Node b = start(B)) {
             replica(a);
