@@ -69,9 +69,9 @@ public final class LeadershipTransfer extends LoopTask {
 
     // Guarded by this.
     private final List<Request> requests = new ArrayList<>();
-    private boolean isResigning;
     private Optional<ConsensusException.Halted> closed = Optional.empty();
 
+    private boolean isResigning;
     private boolean hasResigned;
     private boolean hasResignedAsLeader;
     private boolean wasLeader;
@@ -130,10 +130,8 @@ public final class LeadershipTransfer extends LoopTask {
      * Hands over to any voter. The future completes when another replica leads, or when none can take over. Any thread.
      */
     private CompletableFuture<Void> resign() {
-        synchronized (this) {
-            isResigning = true;
-        }
-        announce();
+        // The caller may be a run of the loop. As an input, this begins in the next one, even if the task is active.
+        submit(() -> isResigning = true);
         return resigned;
     }
 
