@@ -11,7 +11,7 @@ start_s3() {
     -s3 -s3.config="$files/identities.json" -s3.port.iceberg=0 > "$work/s3.log" 2>&1 5>&- 6<&- &
   s3_pid=$!
   # SeaweedFS also listens on sockets, which it names by their ports.
-  trap 'kill -KILL $s3_pid; rm -f /tmp/seaweedfs-*-{8333,8888,18080,18333,18888,19333}.sock' EXIT
+  trap 'kill -KILL $s3_pid || true; rm -f /tmp/seaweedfs-*-{8333,8888,18080,18333,18888,19333}.sock' EXIT
   # A bucket is a directory of the filer.
   eventually 120 curl -fsS --noproxy '*' --max-time 10 -X POST http://10.88.0.1:8888/buckets/archives/
 }
@@ -42,6 +42,8 @@ event_archive() {
 
   # The restored group archives a new history.
   measure 1000 "restored" sleep 10
+  load members 3
+  sleep 2
   restore_until latest
   roll upgrade --set archive.location=,archive.secret=
 }

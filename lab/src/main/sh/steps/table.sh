@@ -144,7 +144,7 @@ step soak mutants-rest    1800 - all_tests 'lab/.*/(?!(Raft|Paxos)MutantTest)\w*
 step soak models-move     600  - lab/check models --large 'm*'
 step soak models-rest     600  - lab/check models --large '[!m]*'
 
-cluster=root,cgroup-v1,micromamba,cc,openssl
+cluster=root,cgroup-v1,micromamba,cc,curl,openssl
 for engine in raft paxos; do
   step soak kubernetes-kv-$engine    1800 $cluster lab/check kubernetes --example=kv --engine=$engine
   step soak kubernetes-store-$engine 600  $cluster lab/check kubernetes --store=$engine
