@@ -50,8 +50,8 @@ final class RuntimeMutants {
                         "resignation-wakes-only-the-loop",
                         "A run of the loop does not replace an announcement.",
                         "LeadershipTransfer",
-                        "announce(); return resigned;",
-                        "loop.requests().wakeLoop(); return resigned;"));
+                        "submit(() -> isResigning = true);",
+                        "isResigning = true; loop.requests().wakeLoop();"));
     }
 
     private static List<Mutant> writes() {
