@@ -51,7 +51,7 @@ final class RuntimeMutants {
                         "A run of the loop does not replace an announcement.",
                         "LeadershipTransfer",
                         "submit(() -> isResigning = true);",
-                        "isResigning = true; loop.requests().wakeLoop();"));
+                        "isResigning = true; loop.lane().submit(() -> {});"));
     }
 
     private static List<Mutant> writes() {
