@@ -111,6 +111,7 @@ public final class Smoke implements Callable<Integer> {
                 new MembersScenario(),
                 new SlowLinkScenario(),
                 new MachineScenario(hangSeconds),
+                new UpgradeScenario("0.6", new Version(5, 3)),
                 new UpgradeScenario("0.5", new Version(5, 2)),
                 new UpgradeScenario("0.4", new Version(4, 2)),
                 new UpgradeScenario("0.3", new Version(3, 2)),
@@ -130,6 +131,7 @@ public final class Smoke implements Callable<Integer> {
                 new TableMigrationScenario(queuedJobs, false),
                 new QueueScenario(),
                 new ArchiveScenario(),
+                new PartitionsUpgradeScenario("0.6"),
                 new PartitionsUpgradeScenario("0.5"),
                 new PartitionsUpgradeScenario("0.4"));
     }

@@ -107,7 +107,7 @@ public final class UpgradeScenario implements Scenario {
             c.stop();
             startFromSnapshot(c, Builds.RELEASED);
             requireVersion(released.library(), released.application());
-            requireTransaction(false);
+            requireTransaction(released.application() == APPLICATION);
         }
 
         void holdAndGoBack() throws Exception {
