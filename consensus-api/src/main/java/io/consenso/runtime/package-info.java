@@ -95,7 +95,7 @@
  * <h2>Clients and sessions</h2>
  *
  * <p>Remote clients get what is left of {@code connectionsMax} after the members, and after a reserve for handshakes: a
- * sixth, at most 256. Each client also needs 32 KiB of {@code memoryBytesMax}, though any budget allows 256 clients.
+ * sixth, at most 256.
  *
  * <p>An idle session expires after {@code sessionTtl}, or earlier if the log time runs fast. Its owner then opens a new
  * one. A remote client that closes ends its session at once. In both cases, the replicas call {@code sessionExpired} of

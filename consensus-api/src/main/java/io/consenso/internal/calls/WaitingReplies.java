@@ -17,6 +17,7 @@ public final class WaitingReplies {
 
     public static final String REMEDY = "move their work to an executor of your own";
 
+    /** If the shared limit is used up, each partition may still hold that limit divided by this. */
     private static final int GUARANTEED_DIVISOR = 1_024;
 
     private final AtomicLong bytes = new AtomicLong();

@@ -17,7 +17,11 @@ class OneWayTest {
 
     /** These describe the other ways, or must be complete. */
     private static final Set<String> NO_GUIDES = Set.of(
-            OTHER_WAYS, "CHANGELOG.md", "OLD-UPGRADES.md", "docs/reference/upgrade-steps.md", "docs/algorithms/replication-styles.md");
+            OTHER_WAYS,
+            "CHANGELOG.md",
+            "OLD-UPGRADES.md",
+            "docs/reference/upgrade-steps.md",
+            "docs/algorithms/replication-styles.md");
 
     @Test
     void theTutorialNeedsOnlyTheTwelveListedTypes() throws IOException {

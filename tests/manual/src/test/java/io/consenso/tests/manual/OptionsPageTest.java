@@ -156,6 +156,15 @@ class OptionsPageTest {
                         .toList());
     }
 
+    @Test
+    void theMemoryOfAClientIsThatOfTheTransport() throws ReflectiveOperationException {
+        Field field = Class.forName("io.consenso.transport.netty.internal.flow.ConnectionLimit")
+                .getDeclaredField("BUDGET_BYTES_PER_CLIENT");
+        field.setAccessible(true);
+
+        assertThat(LIMITS.text()).containsIgnoringWhitespaces("each needs " + (field.getInt(null) >> 10) + " KiB");
+    }
+
     @ParameterizedTest
     @CsvSource(textBlock = """
             replies that a group stores,   runtime.internal.core.request.ReplyMemory,        BYTES_MAX
