@@ -87,6 +87,7 @@ final class NativeSettings implements AutoCloseable {
         return plainTables;
     }
 
+    /** Limits the writes in the heap. By default, one state may hold 4 MiB, and all states of a node 16 MiB. */
     long bufferBytes() {
         return Math.min(memory.memtableBytesOfOne() / 8, buffer.limit(memory.memtableBytesOfOne() / 2));
     }
