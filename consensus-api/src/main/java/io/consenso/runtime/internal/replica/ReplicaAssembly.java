@@ -209,6 +209,11 @@ final class ReplicaAssembly {
         boolean reliesOnLog = context.implied().postponesSnapshots()
                 && SnapshotPolicy.isTurnedOff(context.options())
                 && store.latest().isEmpty();
+        if (reliesOnLog && context.options().snapshotOnClose()) {
+            LOG.info(
+                    "{}: stops without a snapshot, because snapshotEvery turns snapshots off; snapshotOnClose(true) takes one",
+                    context.name());
+        }
         boolean canWait = !skipsLastSnapshot && wait.hasTimeForSnapshot() && !requests.isBatch();
         boolean isHealthy = loop.end().fault().isEmpty()
                 && features.space.refusal().isEmpty()

@@ -107,11 +107,12 @@ public record SnapshotPolicy(ReplicaOptions options, double shift) {
         return !is.test(Fact.REQUESTED) && !is.test(Fact.OVERDUE) && !is.test(Fact.CLOSING);
     }
 
-    /** Returns whether the options turn snapshots off, and do not merely make them rare. */
+    /**
+     * Returns whether options that postpone snapshots turn them off, and do not merely make them rare. Only the interval
+     * decides, because a quiet application never reaches the other limits.
+     */
     public static boolean isTurnedOff(ReplicaOptions options) {
-        return options.snapshotEntries() >= 100_000_000
-                && options.snapshotBytes() >= Integer.MAX_VALUE
-                && options.snapshotInterval().toDays() >= 7;
+        return options.snapshotInterval().toDays() >= 7;
     }
 
     /** Returns whether a closing replica asks its apply lane for a last snapshot. */

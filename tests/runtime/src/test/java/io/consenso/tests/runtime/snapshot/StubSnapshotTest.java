@@ -143,17 +143,17 @@ class StubSnapshotTest extends ClusterTest<StateMachine> {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000000, 1024, 1", "1000000, 1000000, 36500", "2000000000, 1024, 36500", "2000000000, 1000000, 1"})
-    void closeTakesASnapshotIfOneLimitCanBeReached(long entries, long mebibytes, int days) {
+    @CsvSource({"1000000, 1024, 1", "2000000000, 1000000, 6", "100000, 1024, 36500", "2000000000, 128, 36500"})
+    void closeTakesASnapshotIfSnapshotsAreOnlyRare(long entries, long mebibytes, int days) {
         options.snapshotEvery(entries, mebibytes << 20, Duration.ofDays(days));
         countAcrossARestart();
         assertThat(restores).isEqualTo(1);
     }
 
     @ParameterizedTest
-    @CsvSource({"100000000, 3650", "2000000000, 7"})
-    void largeLimitsTurnSnapshotsOffToo(long entries, int days) {
-        options.snapshotEvery(entries, 1L << 40, Duration.ofDays(days));
+    @CsvSource({"1000000000, 1024, 3650", "1000000, 1000000, 36500", "2000000000, 1000000, 7"})
+    void aLongIntervalTurnsSnapshotsOff(long entries, long mebibytes, int days) {
+        options.snapshotEvery(entries, mebibytes << 20, Duration.ofDays(days));
         assertThat(countAcrossARestart()).isEqualTo(2);
     }
 
