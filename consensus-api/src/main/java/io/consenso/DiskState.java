@@ -22,7 +22,8 @@ import java.util.Optional;
  * exception that has one among its causes. The exceptions of common parsers do not count, such as those of Jackson, Gson,
  * Protocol Buffers and {@link java.io.DataInput}. Nor does another library's subclass that you have wrapped in an {@link
  * IllegalArgumentException}. For other bad input, throw {@link ConsensusException.Rejected}, or all replicas would halt.
- * If a parser fails at one of your own files, throw an {@code IOError}.
+ * A parser may also fail at one of your own files. So its caller gets the rejection only when a majority has confirmed
+ * it; otherwise this replica halts, and the outcome is unknown.
  *
  * <p>The methods are called one at a time, like the other methods of the state, unless they say otherwise.
  */

@@ -10,7 +10,9 @@ import java.io.IOError;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.file.FileSystemException;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Takes the place of an exception that an {@link IOException} has caused, if the state has no other way to report the errors
@@ -73,6 +75,13 @@ public final class PresumedDiskError extends IOError {
             blamesInput |= cause instanceof IllegalArgumentException;
         }
         return false;
+    }
+
+    /** Returns whether an {@link IOException} has caused the exception. A parser also throws one at a damaged file. */
+    public static boolean mayBeBehind(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(IOException.class::isInstance);
     }
 
     /** The JDK reports a full or broken disk with a plain {@link IOException}. */

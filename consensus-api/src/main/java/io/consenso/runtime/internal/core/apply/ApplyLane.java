@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -442,6 +443,11 @@ public final class ApplyLane implements StateRestore {
     @Override
     public long changes() {
         return replication.state() instanceof SurroundedState<?> state ? state.changes() : 0;
+    }
+
+    @Override
+    public Optional<LongSupplier> doubtfulRejections() {
+        return replication.state() instanceof SurroundedState<?> state ? state.doubtfulRejections() : Optional.empty();
     }
 
     @Override

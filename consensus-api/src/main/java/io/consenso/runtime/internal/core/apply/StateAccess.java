@@ -6,6 +6,7 @@ import io.consenso.runtime.internal.core.request.ReplyGate;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Host;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** For the features that call the state machine or run on its lane. Apply lane only, unless a method says otherwise. */
@@ -35,6 +36,12 @@ public interface StateAccess extends AppliedState {
 
     /** Returns how many calls may have changed the state machine. The state of a witness never changes. */
     long changes();
+
+    /**
+     * Returns a count of the exceptions that have counted as bad input, but that a damaged file may have caused. It is
+     * empty if the state has no files, or reports their errors itself.
+     */
+    Optional<LongSupplier> doubtfulRejections();
 
     ReplicationStyle replication();
 

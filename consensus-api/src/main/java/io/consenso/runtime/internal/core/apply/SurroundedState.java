@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,11 @@ abstract class SurroundedState<S extends ReplicatedState> {
         return changes;
     }
 
+    /** See {@link StateAccess#doubtfulRejections}. */
+    final Optional<LongSupplier> doubtfulRejections() {
+        return disk.filter(files -> !files.reportsErrors).map(files -> () -> files.doubtfulRejections);
+    }
+
     final <T> T change(Surroundings.Call<T, RuntimeException> code) {
         changes++;
         return call(code);
@@ -164,6 +170,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final class Disk implements DiskState {
         private final DiskState files;
         private final boolean reportsErrors;
+        private long doubtfulRejections;
 
         Disk(DiskState files) {
             this.files = files;
@@ -211,6 +218,8 @@ abstract class SurroundedState<S extends ReplicatedState> {
         void requireNoErrorBehind(Exception thrown) {
             if (!reportsErrors && PresumedDiskError.isBehind(thrown)) {
                 throw new PresumedDiskError(thrown);
+            } else if (!reportsErrors && PresumedDiskError.mayBeBehind(thrown)) {
+                doubtfulRejections++;
             }
         }
 

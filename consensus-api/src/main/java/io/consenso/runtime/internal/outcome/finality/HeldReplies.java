@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.outcome.finality;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Version;
+import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.core.request.ReplyGate;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -25,7 +27,9 @@ import org.slf4j.Logger;
  * stay unanswered meanwhile, so they fail as any other at the deadline, at a halt and on close. Apply lane only.
  *
  * <p>With {@code replyAfterSeal}, a reply waits for a committed seal that matches or a restored snapshot, and for
- * the {@link OutcomeQuorum}.
+ * the {@link OutcomeQuorum}. Without that option, only a {@linkplain StateAccess#doubtfulRejections doubtful rejection}
+ * waits, and only for the quorum. Later replies stay behind it. If the file of this replica was damaged, the others have
+ * applied the command, and a rejection would make the caller send it again.
  *
  * <p>A replica holds at most 16 MiB of replies, or one longer reply, and drops the oldest first. A local command then
  * fails with {@code OutcomeUnknown}, and a remote client asks again.
@@ -45,9 +49,16 @@ final class HeldReplies implements ReplyGate {
     private final OutcomeConfirmations confirmations;
     private final Host.Lane lane;
     private final Supplier<Version> version;
+    private final boolean awaitsSeals;
+    private final LongSupplier doubtfulRejections;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private long bytes;
     private long endedIndex;
+    private long seenDoubts;
+
+    /** The entry whose confirmation covers all doubtful rejections so far. */
+    private long doubtfulTo;
+
     private boolean isTimerArmed;
     private boolean hasWarned;
 
@@ -57,25 +68,26 @@ final class HeldReplies implements ReplyGate {
     /**
      * Replies of one entry to one caller.
      *
+     * @param index the entry whose outcome must be final
      * @param ownEnd the sequence number after their commands if these are proposals of this replica, or else 0
      */
     private record Held(long index, long ownEnd, long bytes, long deadlineNanos, Runnable passing) {}
 
-    /** @param version returns the version of the group at the applied position */
     HeldReplies(
             ReplicaContext context,
             LocalRequests requests,
             Outcomes outcomes,
             OutcomeConfirmations confirmations,
-            Host.Lane lane,
-            Supplier<Version> version) {
+            StateAccess apply) {
         this.context = context;
         this.requests = requests;
         out = ReplyGate.open(requests);
         this.confirmations = confirmations;
         this.outcomes = outcomes;
-        this.lane = lane;
-        this.version = version;
+        lane = apply.lane();
+        version = apply::version;
+        awaitsSeals = context.options().replyAfterSeal();
+        doubtfulRejections = apply.doubtfulRejections().orElse(() -> 0);
     }
 
     @Override
@@ -89,8 +101,15 @@ final class HeldReplies implements ReplyGate {
     }
 
     private void hold(long index, long ownEnd, List<Reply> replies, Runnable passing) {
-        if (!Format.SEALS.isPartOf(version.get())) {
+        if (seenDoubts != doubtfulRejections.getAsLong()) {
+            seenDoubts = doubtfulRejections.getAsLong();
+            doubtfulTo = index;
+        }
+        if (awaitsSeals && !Format.SEALS.isPartOf(version.get())) {
             warnOfVersion();
+            passing.run();
+            return;
+        } else if (!awaitsSeals && held.isEmpty() && isConfirmed(doubtfulTo)) {
             passing.run();
             return;
         }
@@ -102,7 +121,12 @@ final class HeldReplies implements ReplyGate {
         while (!held.isEmpty() && bytes + size > BYTES_MAX) {
             dropFirst();
         }
-        held.add(new Held(index, ownEnd, size, context.deadline(context.host().nanoTime()), passing));
+        held.add(new Held(
+                awaitsSeals ? index : doubtfulTo,
+                ownEnd,
+                size,
+                context.deadline(context.host().nanoTime()),
+                passing));
         bytes += size;
         armTimer();
     }
@@ -127,7 +151,7 @@ final class HeldReplies implements ReplyGate {
             // An entry with only a seal is quick, so it may run on a thread of the transport. Callbacks may be slow.
             lane.defer(this::release);
         }
-        if (outcomes.seals().sealedTo(index) < index) {
+        if (awaitsSeals && outcomes.seals().sealedTo(index) < index) {
             requests.wakeLoop();
         }
     }
@@ -146,7 +170,7 @@ final class HeldReplies implements ReplyGate {
 
     private boolean isFirstFinal() {
         return !held.isEmpty()
-                && held.element().index() <= outcomes.seals().sealedTo(endedIndex)
+                && held.element().index() <= (awaitsSeals ? outcomes.seals().sealedTo(endedIndex) : endedIndex)
                 && isConfirmed(held.element().index())
                 && outcomes.guard().mayServe();
     }

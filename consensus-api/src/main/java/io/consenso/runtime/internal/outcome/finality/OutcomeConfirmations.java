@@ -70,8 +70,9 @@ public final class OutcomeConfirmations extends LoopTask {
         var task = new OutcomeConfirmations(loop, stored, apply, outcomes.digest());
         var overruled = new OverruledReplies(loop, stored, requests, outcomes.guard());
         digests.onVerdicts(() -> overruled.update(digests.known()));
-        if (loop.context().options().replyAfterSeal()) {
-            var held = new HeldReplies(loop.context(), requests, outcomes, task, apply.lane(), apply::version);
+        if (loop.context().options().replyAfterSeal()
+                || apply.doubtfulRejections().isPresent()) {
+            var held = new HeldReplies(loop.context(), requests, outcomes, task, apply);
             task.releaseReplies = held::release;
             apply.replyThrough(held);
         }

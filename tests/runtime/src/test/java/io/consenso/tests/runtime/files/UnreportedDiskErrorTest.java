@@ -16,6 +16,7 @@ import io.consenso.testkit.trial.Workload;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -75,6 +76,9 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
                     throw new IOException("malformed");
                 } else if (query.toUtf8().equals("short")) {
                     return Bytes.ofLong(new DataInputStream(new ByteArrayInputStream(query.toArray())).readLong());
+                }
+                if (Files.size(file) == 0) {
+                    throw new EOFException();
                 }
                 return Bytes.ofLong(Long.parseLong(Files.readString(file)));
             } catch (IOException e) {
@@ -193,6 +197,26 @@ class UnreportedDiskErrorTest extends ClusterTest<UnreportedDiskErrorTest.Counte
 
         assertThat(cluster.halted()).isEmpty();
         assertThat(add(leader)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyARejectionThatOthersConfirmReachesTheCaller(boolean isOnLeader) throws IOException {
+        PeerId leader = start(3, 1);
+        PeerId damaged = isOnLeader ? leader : others(leader).get(0);
+        add(damaged);
+        CompletableFuture<Bytes> malformed = send(damaged, "short");
+        CompletableFuture<Bytes> next = send(damaged, "add");
+        // That is less than the wait for the seal of an idle leader.
+        run(40);
+        assertThatThrownBy(() -> malformed.getNow(null)).hasCauseInstanceOf(ConsensusException.Rejected.class);
+        assertThat(next).isCompletedWithValue(Bytes.ofLong(2));
+
+        Files.writeString(cluster.machine(damaged).file, "");
+
+        assertThatThrownBy(() -> add(damaged)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
+        assertThat(add(others(damaged).get(0))).isEqualTo(4);
+        assertThat(cluster.halted()).containsOnlyKeys(damaged);
     }
 
     @Test
