@@ -175,7 +175,7 @@ public final class Autopilot implements AutoCloseable {
         NodeAccess.setWantsOtherVoters(
                 replica, !voters.isEmpty() && !voters.equals(status.membership().voters()));
         boolean stopsSoon = leave.filter(GracefulLeave::stopsSoon).isPresent();
-        Report report = Report.of(replica, status, wanted, refusal, stopsSoon);
+        Report report = Report.of(self, replica, status, wanted, refusal, stopsSoon);
         Local local = new Local(report, wanted, status.membership(), status.leader());
         Local before = seen.getAndSet(local);
         if (before == null || !before.report().equals(report)) {

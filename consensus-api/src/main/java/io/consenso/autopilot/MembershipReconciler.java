@@ -99,7 +99,7 @@ final class MembershipReconciler {
         Set<PeerId> concerned = new TreeSet<>(members.voters());
         // The next voters decide, too.
         members.change().filter(Membership.Change::isDecided).ifPresent(change -> concerned.addAll(change.voters()));
-        List<PeerId> unhealthy = among(concerned, peer -> !peerHealth.isHealthy(peer));
+        List<PeerId> unhealthy = among(concerned, peer -> !peerHealth.canVote(peer));
         if (!isTooMany(among(unhealthy, members::isVoter), members.voters())) {
             return Optional.empty();
         }
@@ -163,7 +163,7 @@ final class MembershipReconciler {
                         || (now.report(peer).isPresent()
                                 ? !peerHealth.isUsable(peer)
                                 : !now.heardLately().contains(peer)));
-        List<PeerId> behind = among(change.voters(), peer -> !peerHealth.isHealthy(peer));
+        List<PeerId> behind = among(change.voters(), peer -> !peerHealth.canVote(peer));
         if (!change.isDecided() && !failed.isEmpty()) {
             return new Step.Change("stops adding " + failed, members.withoutChange());
         } else if (!change.isDecided() && !joining.isEmpty() && !urgent().isEmpty()) {

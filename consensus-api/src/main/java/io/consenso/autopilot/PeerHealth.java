@@ -17,11 +17,20 @@ import java.util.stream.Collectors;
 record PeerHealth(GroupView now, long settleNanos) {
     /** Returns whether the peer has the storage that the group knows, and is ready. */
     boolean isHealthy(PeerId peer) {
+        return canVote(peer) && now.says(peer, report -> report.health().isReady());
+    }
+
+    /**
+     * Returns whether a repair can count on the peer. A member with other replies may be unready to stop a rollout, but it
+     * still stores the log and votes.
+     */
+    boolean canVote(PeerId peer) {
         return now.members().contains(peer)
                 && now.says(
                         peer,
                         report -> report.phase() == Phase.MEMBER
-                                && report.health().isReady()
+                                && (report.health().isReady()
+                                        || (report.health().isLive() && report.hasOtherReplies()))
                                 && !isForeign(peer)
                                 && !hasOtherStorage(peer, report));
     }
@@ -126,7 +135,7 @@ record PeerHealth(GroupView now, long settleNanos) {
             return "start it, so that it can be removed";
         }
         Set<PeerId> voters = now.members().voters();
-        return 2 * voters.stream().filter(this::isHealthy).count() > voters.size()
+        return 2 * voters.stream().filter(this::canVote).count() > voters.size()
                 ? "start it, or take it from the wanted members"
                 : "start it";
     }

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
  * @param ledMembers the committed members, if it leads and no change is in progress; otherwise empty
  * @param advice what its autopilot waits for
  * @param stopsSoon whether it is closing, and has waited for its removal for half of its time
+ * @param hasOtherReplies whether a majority contradicts its replies. It then halts, unless its replies may differ
  */
 record Report(
         Standing standing,
@@ -41,11 +42,17 @@ record Report(
         long membersIndex,
         Set<PeerId> ledMembers,
         Optional<String> advice,
-        boolean stopsSoon) {
+        boolean stopsSoon,
+        boolean hasOtherReplies) {
 
     /** Returns a report without advice. */
     static Report of(
-            Replica replica, Status status, Wanted wanted, Optional<String> refusesFounding, boolean stopsSoon) {
+            PeerId self,
+            Replica replica,
+            Status status,
+            Wanted wanted,
+            Optional<String> refusesFounding,
+            boolean stopsSoon) {
         Membership members = status.membership();
         boolean isCommitted = members.index() <= status.commitIndex();
         boolean leadsSettled = status.role() == Role.LEADER && members.change().isEmpty() && isCommitted;
@@ -60,7 +67,9 @@ record Report(
                 isCommitted ? members.index() : 0,
                 leadsSettled ? members.members().keySet() : Set.of(),
                 Optional.empty(),
-                stopsSoon);
+                stopsSoon,
+                replica.divergences().stream()
+                        .anyMatch(found -> found.replica().equals(self) && found.isOutvoted() && !found.isOfState()));
     }
 
     Report withAdvice(Optional<String> text) {
@@ -74,7 +83,8 @@ record Report(
                 membersIndex,
                 ledMembers,
                 text,
-                stopsSoon);
+                stopsSoon,
+                hasOtherReplies);
     }
 
     /** Ignores the advice. No step depends on it, and two processes that quote each other would never come to rest. */
@@ -104,6 +114,7 @@ record Report(
                 .setLive(health.isLive())
                 .setMembersIndex(membersIndex)
                 .setStopsSoon(stopsSoon)
+                .setHasOtherReplies(hasOtherReplies)
                 .addAllLedMembers(names(ledMembers));
         standing.founders()
                 .ifPresent(founders -> state.addAllFounders(names(founders.voters()))
@@ -136,7 +147,8 @@ record Report(
                 state.getMembersIndex(),
                 ids(state.getLedMembersList()),
                 text(state.hasAdvice(), state.getAdvice()),
-                state.getStopsSoon());
+                state.getStopsSoon(),
+                state.getHasOtherReplies());
     }
 
     private static Optional<String> text(boolean isPresent, String text) {
