@@ -538,7 +538,8 @@ public final class ReplicaOptions {
          * Sets whether {@link Replica#close} takes a snapshot if that is quick, so that the next start applies no command
          * again. Turn it off in a test that must apply the log. Default: true. The first snapshot of a replica is not
          * taken at a close if the state machine writes nothing into it, or if this option is not set and
-         * {@link #snapshotEvery} turns snapshots off: with at least 100 million entries, 2 GiB and 7 days.
+         * {@link #snapshotEvery} turns snapshots off: with an interval of at least 7 days, and both other values above
+         * their defaults.
          */
         public Builder snapshotOnClose(boolean takes) {
             snapshotOnClose = Optional.of(takes);
@@ -640,7 +641,8 @@ public final class ReplicaOptions {
          * <p>By default, a plain state machine only reports replies that differ, unless it has migrations or an admission
          * codec, or {@link #replyAfterSeal} is set to either value. It halts if a command of its log is rejected after a start
          * although it was acknowledged with a reply, or the reverse. It is not ready while a majority agrees on other
-         * replies, so that the rollout of a faulty build stops. Set true if its replies are deterministic.
+         * replies and its start may have caused that, so that the rollout of a faulty build stops. Set true if its replies
+         * are deterministic.
          */
         public Builder haltOnDivergence(boolean halts) {
             haltOnDivergence = Optional.of(halts);

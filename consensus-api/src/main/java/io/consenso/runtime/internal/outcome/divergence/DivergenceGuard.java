@@ -32,7 +32,8 @@ public final class DivergenceGuard {
     enum Tolerance {
         NONE,
 
-        /** Differences in the content of replies, which need not follow from the state, unless a majority agrees on them. */
+        /** Differences in the content of replies, which need not follow from the state, unless a majority agrees on them
+         * and the start of another build may have caused them. */
         REPLIES,
 
         ALL

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,6 +54,13 @@ public final class DivergenceSearch implements DigestSamples.Listener {
     private final DigestVote results;
     private final DigestVote states;
     private final Backoff backoff = new Backoff(FIRST_PAUSE, Duration.ofSeconds(8));
+
+    /**
+     * Tells whether the start of another build may have caused a difference of this replica. That is not so if it has
+     * run since the first command of the group, or already differed without such a start when it last ran.
+     */
+    private final BooleanSupplier isAfterStart;
+
     private Digests ownState = Digests.NONE;
     private boolean isStateCanonical;
     private int retriesLeft;
@@ -98,6 +106,10 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         results = new DigestVote(context.self(), false, reports::votesOnResults);
         states = new DigestVote(context.self(), true, reports::votesOnState);
         storedVerdicts = new StoredVerdicts(context.self(), stored, reports);
+        isAfterStart = stored.verdict()
+                .filter(verdict -> !verdict.getOfState())
+                .<BooleanSupplier>map(verdict -> verdict::getAfterStart)
+                .orElse(outcomes::hasEarlierOutcomes);
         List<Divergence> inherited = storedVerdicts.load();
         inherited.forEach(this::adopt);
         // Only certain verdicts are stored.
@@ -314,7 +326,13 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 .toList();
         VoteResult vote = VoteResult.of(context.self(), certain, reports, this::bearsOut);
         reports.keepOpen(vote.undecided());
-        storedVerdicts.store(vote.lost(), certain);
+        boolean mayBeOtherBuild = isAfterStart.getAsBoolean();
+        storedVerdicts.store(vote.lost(), mayBeOtherBuild, certain);
+        if (guard.acceptsOtherReplies() && !mayBeOtherBuild && vote.lost().isPresent()) {
+            // A reply may name its zone, for example. The verdict is still reported, but only one on the state counts.
+            certain = certain.stream().filter(Divergence::isOfState).toList();
+            vote = VoteResult.of(context.self(), certain, reports, this::bearsOut);
+        }
         handler.decide(vote, certain, reports, results.confirmedAt());
     }
 

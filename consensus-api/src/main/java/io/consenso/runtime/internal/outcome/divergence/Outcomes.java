@@ -58,6 +58,7 @@ public final class Outcomes implements StatePart, StateTrust {
     private boolean isFirstEntry;
     private boolean hasWarned;
     private boolean hasUnreadableLog;
+    private volatile boolean hasEarlierOutcomes;
 
     Outcomes(TaskContext loop, StateAccess apply, Replay replay, DigestComparison comparison) {
         this.replay = replay;
@@ -93,6 +94,11 @@ public final class Outcomes implements StatePart, StateTrust {
         return options.haltOnDivergence()
                 .map(halts -> halts ? Tolerance.NONE : Tolerance.ALL)
                 .orElse(mayRepliesDiffer ? Tolerance.REPLIES : Tolerance.NONE);
+    }
+
+    /** Returns whether the state depends on a command or a snapshot from before the start of this replica. Any thread. */
+    boolean hasEarlierOutcomes() {
+        return hasEarlierOutcomes;
     }
 
     public RunningDigest digest() {
@@ -256,6 +262,9 @@ public final class Outcomes implements StatePart, StateTrust {
     public void afterEntry(Entry entry, EntryCodec.Batch batch, long timeMillis) {
         long index = entry.index();
         EntryOutcome outcome = recorder.endEntry(index, timeMillis);
+        if (outcome != null && !hasEarlierOutcomes && replay.covers(index, timeMillis)) {
+            hasEarlierOutcomes = true;
+        }
         if (hasBegun) {
             hasBegun = false;
             seals.begin(index, timeMillis, (int) digest.mark(), outcome);
@@ -325,6 +334,9 @@ public final class Outcomes implements StatePart, StateTrust {
     @Override
     public void restore(SnapshotHeader header, Version group, long index) {
         digest.restore(header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty());
+        if (replay.covers(index, Long.MIN_VALUE)) {
+            hasEarlierOutcomes = true;
+        }
         useVersion(group);
         guard.setStalled(false);
         if (hasSeals) {

@@ -34,9 +34,14 @@ record StoredVerdicts(PeerId self, StoredState stored, DigestReports reports) {
         return all;
     }
 
-    /** Stores the verdict that this replica must accept, and those on peers that may be right. */
-    void store(Optional<Divergence> lost, List<Divergence> verdicts) {
-        stored.setVerdict(lost.map(StoredVerdicts::encode));
+    /**
+     * Stores the verdict that this replica must accept, and those on peers that may be right.
+     *
+     * @param isAfterStart whether the start of another build may have caused the verdict against this replica
+     */
+    void store(Optional<Divergence> lost, boolean isAfterStart, List<Divergence> verdicts) {
+        stored.setVerdict(
+                lost.map(verdict -> encode(verdict).setAfterStart(isAfterStart).build()));
         stored.setOpponents(verdicts.stream()
                 .filter(verdict -> !verdict.replica().equals(self))
                 .filter(verdict ->
@@ -61,11 +66,10 @@ record StoredVerdicts(PeerId self, StoredState stored, DigestReports reports) {
         return new Divergence(replica, verdict.getIndex(), verdict.getFirst(), isOutvoted, verdict.getOfState());
     }
 
-    private static Verdict encode(Divergence verdict) {
+    private static Verdict.Builder encode(Divergence verdict) {
         return Verdict.newBuilder()
                 .setIndex(verdict.index())
                 .setFirst(verdict.isFirst())
-                .setOfState(verdict.isOfState())
-                .build();
+                .setOfState(verdict.isOfState());
     }
 }

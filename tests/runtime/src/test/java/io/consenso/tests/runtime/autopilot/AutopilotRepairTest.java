@@ -4,6 +4,7 @@ package io.consenso.tests.runtime.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
@@ -44,6 +45,40 @@ class AutopilotRepairTest extends PilotedTest {
         run(10_000);
         assertThat(voterSets.stream().map(voters -> voters.size())).containsExactly(3, 2, 3);
         assertThat(texts(follower)).hasSize(21);
+    }
+
+    @Test
+    void aMemberWhoseRepliesHaveAlwaysDifferedBlocksNoChange() {
+        piloted(4, 1, 1, 2, 3);
+        hooks(n(1)).reply = reply -> Bytes.ofLong(-1);
+        boot(1, 2, 3);
+        awaitVoters(1, 2, 3);
+        propose(leader(), "first");
+        run(20_000);
+
+        wipe(3);
+        run(20_000);
+        awaitVoters(1, 2, 3);
+        want(1, 2, 4);
+        boot(4);
+        awaitVoters(1, 2, 4);
+    }
+
+    @Test
+    void aLostDiskIsReplacedWhileANewBuildWithOtherRepliesIsNotReady() {
+        formed(3, 1, 2, 3);
+        run(1_000);
+        cluster.crash(n(1));
+        hooks(n(1)).reply = reply -> Bytes.ofLong(-1);
+        restart(n(1));
+        run(20_000);
+
+        wipe(3);
+        simulation.run(LONG);
+
+        assertThat(voterSets).containsExactly(ids(1, 2, 3), ids(1, 2), ids(1, 2, 3));
+        assertThat(replica(n(3)).health().problem()).isEmpty();
+        assertThat(replica(n(1)).health().isReady()).isFalse();
     }
 
     @Test

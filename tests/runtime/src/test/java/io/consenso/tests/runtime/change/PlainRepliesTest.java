@@ -236,13 +236,58 @@ class PlainRepliesTest extends ReplicaTest {
         assertThat(others(changed)).allMatch(peer -> replica(peer).health().isReady());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aContradictedBuildStaysUnreadyThroughRestarts(boolean stopsCleanly) {
+        PeerId leader = start(3);
+        proposeMany(leader, 10, "a");
+        run(1_000);
+        PeerId changed = others(leader).get(0);
+        for (int start = 0; start < 3; start++) {
+            stop(changed, stopsCleanly);
+            hooks(changed).reply = reply -> Bytes.ofLong(-1);
+            restart(changed);
+            run(3_000);
+            propose(leader, "b");
+            run(12_000);
+
+            assertThat(replica(changed).health().problem().orElse("")).contains("haltOnDivergence(false)");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aMemberWhoseRepliesHaveAlwaysDifferedIsReadyThroughRestarts(boolean isLeader, boolean stopsCleanly) {
+        PeerId leader = start(3);
+        PeerId odd = isLeader ? leader : others(leader).get(0);
+        hooks(odd).reply = reply -> Bytes.ofLong(-1);
+        assertAllServe();
+        assertThat(replica(odd).divergences()).anyMatch(found -> found.replica().equals(odd) && found.isOutvoted());
+
+        for (int round = 0; round < 2; round++) {
+            for (PeerId peer : cluster.peers()) {
+                stop(peer, stopsCleanly);
+                propose(others(peer).get(0), "missed");
+                restart(peer);
+                run(5_000);
+                assertAllServe();
+            }
+        }
+    }
+
+    private void stop(PeerId peer, boolean isClean) {
+        if (isClean) {
+            node(peer).run(replica(peer)::close);
+            run(3_000);
+        }
+        cluster.crash(peer);
+    }
+
     @Test
     void aContradictedBuildTakesNoSnapshotSoTheFormerOneCanReturn() {
         PeerId changed = restartFollowerWithOtherReplies();
         run(5_000);
-        node(changed).run(replica(changed)::close);
-        run(3_000);
-        cluster.crash(changed);
+        stop(changed, true);
         hooks(changed).reply = reply -> reply;
         restart(changed);
 
