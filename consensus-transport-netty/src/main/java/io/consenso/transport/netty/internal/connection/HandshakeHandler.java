@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * replies with Hello and its verdict. The dialer replies with its verdict. If both sides accept, a {@link Connection}
  * replaces this handler.
  *
+ * <p>If both peers dial at once, the one with the smaller id accepts only the first {@code Hello} that it gets, and closes
+ * the other socket. So neither side uses a connection that is then replaced. The other peer must not choose too, or each
+ * could close the socket that the other has chosen. Releases up to 0.6 accept both, and then keep the preferred one.
+ *
  * <p>A peer may already be connected when its {@code Hello} arrives. If the {@code instance} is the same, the new
  * connection replaces the old one, unless only the old one was made by the peer with the smaller id. In that case, and
  * if the {@code instance} differs, the acceptor pings the old connection before it answers:
@@ -181,6 +185,14 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void answer(ChannelHandlerContext ctx, Hello hello, Optional<String> reason) {
+        if (reason.isEmpty()) {
+            Link link = dialed != null ? dialed : incomingLink(hello);
+            if (endpoint.dialsFirst(link.peer()) && !link.tryChoose(ctx.channel(), instance, dialed != null)) {
+                abandon(ctx);
+                return;
+            }
+            accepted = link;
+        }
         Verdict verdict = Verdict.newBuilder()
                 .setRefusal(ForeignText.line(reason.orElse("")))
                 .build();
@@ -190,8 +202,6 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             endpoint.counters().refused();
             refuse(ctx, "refused: " + reason.get());
             written.addListener(ChannelFutureListener.CLOSE);
-        } else {
-            accepted = dialed != null ? dialed : incomingLink(hello);
         }
     }
 

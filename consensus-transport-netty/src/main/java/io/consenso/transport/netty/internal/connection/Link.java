@@ -5,6 +5,7 @@ package io.consenso.transport.netty.internal.connection;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Transport;
+import io.netty.channel.Channel;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,10 @@ public final class Link {
     private volatile @Nullable String connectFailure;
     private volatile long contactNanos = System.nanoTime();
     private volatile long neededNanos = System.nanoTime();
+    private @Nullable Choice choice;
+
+    /** The last socket whose {@code Hello} this process has accepted. */
+    private record Choice(Channel channel, long instance, boolean isDialed) {}
 
     /** What the other side is. */
     enum Kind {
@@ -54,6 +59,21 @@ public final class Link {
 
     public @Nullable Connection connection() {
         return current;
+    }
+
+    /**
+     * Records that this process accepts a {@code Hello}. Returns false if it has accepted one of the same process on a
+     * socket in the other direction, which is still open.
+     */
+    synchronized boolean tryChoose(Channel channel, long instance, boolean isDialed) {
+        if (choice != null
+                && choice.channel().isOpen()
+                && choice.instance() == instance
+                && choice.isDialed() != isDialed) {
+            return false;
+        }
+        choice = new Choice(channel, instance, isDialed);
+        return true;
     }
 
     /**
