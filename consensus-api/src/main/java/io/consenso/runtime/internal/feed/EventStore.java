@@ -198,7 +198,7 @@ final class EventStore implements HeaderReader.Events {
 
     /** Returns for how many of the {@link #olderBytes} the volume has room. */
     private long fittingBytes() {
-        return retention.limit(olderBytes(), storedBytes);
+        return retention.limit(olderBytes(), storedBytes, host);
     }
 
     /** Drops the spilled events beyond {@code feedBytesMax}, and those beyond this size that no consumer needs. */

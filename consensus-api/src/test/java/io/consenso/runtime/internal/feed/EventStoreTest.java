@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,39 @@ class EventStoreTest {
         }
 
         assertThat(store.bytes() >> 20).isGreaterThan(45);
+    }
+
+    @Test
+    void aDropCountsTheSpaceThatItFreesUntilSomethingElseHasTakenIt() {
+        var time = new ManualTime();
+        AtomicLong free = new AtomicLong(1L << 40);
+        var retention = new RetentionBytes(0, free::get, budget.disk().open());
+        var store = new EventStore(
+                "test", ReplicaOptions.defaults(), retention, budget, time, time, () -> false, this::newFile);
+        store.moveTo(rows);
+        for (int index = 1; index <= 4 * 100; index++) {
+            store.add(index, 0, List.of(Bytes.wrap(new byte[256 << 10])), 0);
+            store.published(index);
+        }
+        LongUnaryOperator keptMebibytesAfterSeconds = seconds -> {
+            for (int i = 0; i < seconds; i++) {
+                time.nanos += Duration.ofSeconds(1).toNanos();
+                retention.invalidate();
+                store.dropExpired(0);
+            }
+            store.updateFigures();
+            return store.bytes() >> 20;
+        };
+
+        // Beyond the margin, 20 MiB are free. Up to 4 MiB of the events are in the heap.
+        free.set((64 + 20) << 20);
+        assertThat(keptMebibytesAfterSeconds.applyAsLong(30)).isBetween(60L, 66L);
+
+        free.addAndGet((100L << 20) - store.bytes());
+        assertThat(keptMebibytesAfterSeconds.applyAsLong(600)).isBetween(60L, 66L);
+
+        free.set((64 + 20) << 20);
+        assertThat(keptMebibytesAfterSeconds.applyAsLong(600)).isBetween(20L, 30L);
     }
 
     private static long firstIndex(EventStore store) {
