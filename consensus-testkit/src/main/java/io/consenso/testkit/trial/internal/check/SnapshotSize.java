@@ -2,28 +2,51 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.check;
 
+import io.consenso.PeerId;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
-/** The length of the longest snapshot that a running node has of the first group. */
-public record SnapshotSize(long bytes) {
-    public static SnapshotSize of(SimulatedCluster<?> cluster) {
-        return new SnapshotSize(cluster.nodes().stream()
+/** Measures the longest snapshot that a running node has of the first group. */
+public final class SnapshotSize {
+    private final SimulatedCluster<?> cluster;
+    private final Map<PeerId, Storage> replaced = new HashMap<>();
+
+    public SnapshotSize(SimulatedCluster<?> cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Records the storage that a process uses instead of the simulated one, and returns it. */
+    public Storage watch(SimulatedNode node, Storage storage) {
+        replaced.put(node.peer(), storage);
+        return storage;
+    }
+
+    public long bytes() {
+        return cluster.nodes().stream()
                 .filter(SimulatedNode::isUp)
-                .flatMap(node -> newestSnapshot(node.storage()).stream())
+                .flatMap(node -> newestSnapshot(storageOf(node)).stream())
                 .mapToLong(SnapshotStore.Stored::length)
                 .max()
-                .orElse(0));
+                .orElse(0);
+    }
+
+    /** Leaves a replaced storage alone until its replica has started, because asking for a group may create it. */
+    private Storage storageOf(SimulatedNode node) {
+        return cluster.replica(node.peer()).isPresent()
+                ? replaced.getOrDefault(node.peer(), node.storage())
+                : node.storage();
     }
 
     /** Returns the number of pieces in which a peer fetches it. */
     public long pieces(Environment environment) {
-        return bytes / environment.options().snapshotChunkBytes();
+        return bytes() / environment.options().snapshotChunkBytes();
     }
 
     /** Returns nothing while the description of the snapshot is damaged. */

@@ -6,6 +6,7 @@ import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.internal.check.SnapshotSize;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -35,8 +36,9 @@ public record ClusterPlan(
         return replacesStorage() || hasAutopilot ? 1 : groups.get(random.nextInt(groups.size()));
     }
 
-    void equip(SimulatedCluster<?> cluster) {
-        storage.ifPresent(cluster::storage);
+    void equip(SimulatedCluster<?> cluster, SnapshotSize snapshots) {
+        storage.ifPresent(
+                open -> cluster.storage((node, simulated) -> snapshots.watch(node, open.apply(node, simulated))));
         transport.ifPresent(cluster::transport);
         if (hasWitness) {
             cluster.witnesses(cluster.peers().get(cluster.peers().size() - 1));

@@ -30,6 +30,7 @@ import io.consenso.testkit.trial.internal.check.CheckedMachine;
 import io.consenso.testkit.trial.internal.check.Costs;
 import io.consenso.testkit.trial.internal.check.Divergences;
 import io.consenso.testkit.trial.internal.check.EffectsCheck;
+import io.consenso.testkit.trial.internal.check.SnapshotSize;
 import io.consenso.testkit.trial.internal.check.VersionCheck;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
@@ -76,6 +77,7 @@ final class Group<S extends ReplicatedState> {
     private final Costs costs;
     private final EngineObserver<?> observer;
     private final SimulatedCluster<ReplicatedState> cluster;
+    private final SnapshotSize snapshotSize;
 
     /** The machines of the replicas that are running. */
     private final Map<PeerId, CheckedMachine<?>> machines = new HashMap<>();
@@ -136,7 +138,8 @@ final class Group<S extends ReplicatedState> {
         observer = observer();
         cluster.engine(peer -> watcher.apply(counted.watch(
                 cluster, peer, observed(plan.engine().create(environment.limits(setup(peer))), peer))));
-        plan.equip(cluster);
+        snapshotSize = new SnapshotSize(cluster);
+        plan.equip(cluster, snapshotSize);
     }
 
     /** Sets the faults that affect the nodes, before they start. */
@@ -152,6 +155,10 @@ final class Group<S extends ReplicatedState> {
     /** Call this before the disk of a node is replaced by an empty one. */
     void diskLost(PeerId peer) {
         observer.diskLost(peer);
+    }
+
+    SnapshotSize snapshotSize() {
+        return snapshotSize;
     }
 
     SimulatedCluster<ReplicatedState> cluster() {

@@ -9,7 +9,6 @@ import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.testkit.trial.internal.check.SnapshotSize;
 import io.consenso.testkit.trial.internal.check.Traffic;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Rollout;
@@ -244,7 +243,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
         if (environment.isSlow()) {
             return false;
         }
-        return SnapshotSize.of(cluster).pieces(environment) < PIECES_UNDER_LOSS;
+        return first.group().snapshotSize().pieces(environment) < PIECES_UNDER_LOSS;
     }
 
     /** A follower forwards commands one by one, and the first one is lost. The others must not be logged twice. */

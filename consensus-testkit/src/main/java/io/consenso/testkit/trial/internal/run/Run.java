@@ -20,7 +20,6 @@ import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.simulation.Work;
 import io.consenso.testkit.trace.Trace;
 import io.consenso.testkit.trial.TrialReport;
-import io.consenso.testkit.trial.internal.check.SnapshotSize;
 import io.consenso.testkit.trial.internal.check.Traffic;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
@@ -400,13 +399,13 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
      * request and an answer. After a restart, pieces may be four times smaller.
      */
     private long framesForSnapshots() {
-        return 2L * 4 * SnapshotSize.of(cluster).pieces(environment) * environment.replicas();
+        return 2L * 4 * first.group().snapshotSize().pieces(environment) * environment.replicas();
     }
 
     /** The replies that sessions store are bounded. Each snapshot contains them. */
     private void watchSnapshots() {
         first.costs()
-                .excessSnapshot(SnapshotSize.of(cluster).bytes())
+                .excessSnapshot(first.group().snapshotSize().bytes())
                 .ifPresent(excess -> verdict.found(new AssertionError(excess)));
         simulation.after(Duration.ofMillis(500), this::watchSnapshots);
     }

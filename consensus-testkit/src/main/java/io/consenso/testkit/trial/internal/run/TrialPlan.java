@@ -7,6 +7,7 @@ import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.trial.Workload;
+import io.consenso.testkit.trial.internal.check.SnapshotSize;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Machines;
 import java.time.Duration;
@@ -54,9 +55,9 @@ public record TrialPlan<S extends ReplicatedState>(
         return options.kinds().contains(FaultKind.LEAVE) && engine.usesMajorities(size);
     }
 
-    void equip(SimulatedCluster<?> group) {
+    void equip(SimulatedCluster<?> group, SnapshotSize snapshots) {
         engine.wrong().apply(group.peers().size()).ifPresent(group::wrongEngine);
         group.closingMachines();
-        cluster.equip(group);
+        cluster.equip(group, snapshots);
     }
 }

@@ -42,13 +42,23 @@ class RocksTrialTest {
     @Test
     @Tag("process")
     void survivesEveryFaultOfProcessesAndNetwork() {
-        TrialReport report = Trial.of(Raft.engine(), RegisterMachine::new)
-                .workload(Workload.registers(6))
-                .faults(options -> options.withoutKinds(DISK))
-                .storage((node, simulated) -> open(node))
-                .run(3);
+        TrialReport report = trial().run(3);
         assertThat(report.acknowledged()).isPositive();
         assertThat(opened).as("starts of a process").isGreaterThan(15);
+    }
+
+    /** With this seed, a snapshot has hundreds of pieces, which is too many for a quick fetch over a lossy link. */
+    @Test
+    @Tag("process")
+    void theTrialSeesTheSizeOfTheSnapshots() {
+        assertThat(trial().runOnce(133_050_452).acknowledged()).isPositive();
+    }
+
+    private Trial<RegisterMachine> trial() {
+        return Trial.of(Raft.engine(), RegisterMachine::new)
+                .workload(Workload.registers(6))
+                .faults(options -> options.withoutKinds(DISK))
+                .storage((node, simulated) -> open(node));
     }
 
     private Storage open(SimulatedNode node) {
