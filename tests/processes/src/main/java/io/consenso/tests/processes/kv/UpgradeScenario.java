@@ -112,13 +112,24 @@ public final class UpgradeScenario implements Scenario {
 
         void holdAndGoBack() throws Exception {
             cluster.transferTo(b);
-            restart(a, builds.currentWith(COMPRESS, "--library-version=" + released.library()));
+            restart(a, heldAtRelease());
             restart(c, upgraded);
             awaitSnapshotsAfter(b.number("commit_index"));
             requireVersion(released.library(), released.application());
             requireSnapshot(c, released.library() >= LIBRARY_THAT_COMPRESSES);
             start(c, upgraded);
             restart(a, Builds.RELEASED);
+        }
+
+        /**
+         * Returns the current build, held at the versions of the release. {@code --library-version} alone holds the
+         * commands at the oldest release with that library, which is too old for a store with the newest commands.
+         */
+        private Map<String, String> heldAtRelease() {
+            String library = "--library-version=" + released.library();
+            return released.application() == APPLICATION
+                    ? builds.currentWith(COMPRESS, library, "--supported-version=" + APPLICATION)
+                    : builds.currentWith(COMPRESS, library);
         }
 
         void raiseLibrary() throws Exception {
