@@ -9,6 +9,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.HistoryWriter;
 import io.consenso.runtime.internal.history.store.LogPoint;
+import io.consenso.runtime.internal.history.store.SnapshotTime;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Entry;
 import java.io.IOException;
@@ -52,7 +53,9 @@ class VerifyArchiveTest {
 
     @Test
     void failsAtAGap() throws IOException {
-        write("kv").snapshot(new LogPoint(9, 0), List.of()).step((offset, length) -> Bytes.EMPTY);
+        write("kv")
+                .snapshot(new LogPoint(9, 0), new SnapshotTime(0, 0), List.of())
+                .step((offset, length) -> Bytes.EMPTY);
         assertThat(verify(1, directory.toString())).contains("has a gap", "to entry 3", "from entry 9");
     }
 

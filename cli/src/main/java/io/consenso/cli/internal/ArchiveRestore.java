@@ -73,7 +73,7 @@ public final class ArchiveRestore {
                 parts.add(new Part(number, point));
                 idle.set(number, end > point.last().timeMillis());
             } else if (end >= moment.timeMillis()) {
-                parts.add(new Part(number, new RestorePoint(history, moment.lastEntryIn(history))));
+                parts.add(new Part(number, new RestorePoint(history, moment, moment.lastEntryIn(history))));
             }
         }
         if (isCommonTime) {

@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.history.store.ArchivedHistory;
 import io.consenso.runtime.internal.history.store.HistoryWriter;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.history.store.SnapshotPart;
+import io.consenso.runtime.internal.history.store.SnapshotTime;
 import io.consenso.runtime.internal.history.store.SnapshotUpload;
 import io.consenso.runtime.internal.history.store.Verification;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -67,8 +68,13 @@ abstract class ArchiveFixture {
     }
 
     SnapshotUpload begin(LogPoint point, String... files) throws IOException {
+        return begin(point, new SnapshotTime(0, point.timeMillis()), files);
+    }
+
+    SnapshotUpload begin(LogPoint point, SnapshotTime time, String... files) throws IOException {
         return writer.snapshot(
                 point,
+                time,
                 Stream.of(files)
                         .map(Bytes::ofUtf8)
                         .map(file -> new SnapshotPart(7, file.length(), file.crc32c()))

@@ -273,9 +273,11 @@ class ArchiveTest extends ArchiveFixture {
     void writesAndReadsThePinnedSample() throws IOException {
         writeSample();
         Map<String, Bytes> pinned = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("src/test/samples/archive-1.txt"))) {
-            String[] fields = line.split(" ", -1);
-            pinned.put(fields[0], Bytes.wrap(HexFormat.of().parseHex(fields[1])));
+        for (String sample : List.of("archive-1.txt", "archive-1-taken.txt")) {
+            for (String line : Files.readAllLines(Path.of("src/test/samples", sample))) {
+                String[] fields = line.split(" ", -1);
+                pinned.put(fields[0], Bytes.wrap(HexFormat.of().parseHex(fields[1])));
+            }
         }
         assertThat(store.objects()).isEqualTo(pinned);
         assertThat(logAfter(0)).hasSize(4).containsAll(entries(1, 2));

@@ -10,6 +10,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.history.store.Moment;
+import io.consenso.runtime.internal.history.store.SnapshotTime;
 import io.consenso.runtime.internal.history.store.SnapshotUpload;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
@@ -44,6 +45,17 @@ class RetentionTest extends ArchiveFixture {
         assertThat(store.keys("/chunks/")).hasSize(8);
         assertThatThrownBy(() -> history.locate(Moment.ofIndex(9)))
                 .hasMessageEndingWith("first moment that can be restored is " + at(180));
+    }
+
+    @Test
+    void aSnapshotThatWasTakenWithinTheRetentionReplacesNoEarlierOne() throws IOException {
+        run(0, 160);
+        append(161, 180);
+        finish(begin(at(180), new SnapshotTime(250_000, 250_000), "late"), "late");
+        run(180, 300);
+        writer.expire(300_000, 1000);
+        assertThat(ranges()).containsExactly("160-300");
+        assertThat(store.keys("/taken/")).hasSameSizeAs(store.keys("/snapshots/"));
     }
 
     @Test

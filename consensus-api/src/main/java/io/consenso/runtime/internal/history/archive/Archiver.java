@@ -58,6 +58,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private final SharedArchives.Shared shared;
     private final LogSchedule schedule;
     private final ArchiveHealth health;
+    private final SnapshotTimes times;
     private final Job logJob;
     private final Job snapshotJob;
     private final long batchBytes;
@@ -107,6 +108,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         replayableFrom = localSnapshotIndex();
         schedule = new LogSchedule(context.options().archiveInterval(), host.nanoTime());
         health = new ArchiveHealth(context);
+        times = new SnapshotTimes(host, snapshots.store().latest(), stored.copiedAt());
         snapshots.compaction().archived(0);
         shared = context.node().archives().acquire(context.options());
         logJob = new Job(this, host, shared.logs, Duration.ofSeconds(4), this::failed);
@@ -172,6 +174,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         long replacedTo = stored.copiedAt() - 1;
         trustedAfter = Math.max(trustedAfter, differs ? progress.commitIndex() : replacedTo);
         updateReplayable(progress);
+        times.observe(snapshots.store().latest(), stored.copiedAt());
         if (inEffect.get().application() > version) {
             version = inEffect.get().application();
             raisedAt = apply.appliedIndex();
@@ -240,7 +243,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private void begin(ArchiveTarget target) {
         copiers = new Copiers(
                 new LogCopier(target, loop.tail(), snapshots.store()),
-                new SnapshotCopier(target, snapshots.store(), health));
+                new SnapshotCopier(target, snapshots.store(), times, health));
         // A restored snapshot belongs to the previous history.
         long restored = context.identity().backupIndex();
         trustedAfter = Math.max(trustedAfter, restored);

@@ -7,6 +7,7 @@ import io.consenso.runtime.internal.files.PinnedSnapshot;
 import io.consenso.runtime.internal.history.store.HistoryWriter;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.history.store.SnapshotPart;
+import io.consenso.runtime.internal.history.store.SnapshotTime;
 import io.consenso.runtime.internal.history.store.SnapshotUpload;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ final class PinnedUpload {
     private static final int FAILURES_MAX = 30;
 
     final LogPoint point;
+    private final SnapshotTime time;
     private final HistoryWriter writer;
     private final PinnedSnapshot pinned;
     private @Nullable SnapshotUpload upload;
@@ -30,9 +32,10 @@ final class PinnedUpload {
     private int failures;
     private volatile boolean isClosed;
 
-    PinnedUpload(HistoryWriter writer, LogPoint point, PinnedSnapshot pinned) {
+    PinnedUpload(HistoryWriter writer, LogPoint point, SnapshotTime time, PinnedSnapshot pinned) {
         this.writer = writer;
         this.point = point;
+        this.time = time;
         this.pinned = pinned;
     }
 
@@ -59,7 +62,7 @@ final class PinnedUpload {
             List<SnapshotPart> parts = new ArrayList<>();
             parts.add(new SnapshotPart(0, pinned.head().length(), pinned.head().checksum()));
             pinned.files().forEach(file -> parts.add(new SnapshotPart(file.id(), file.length(), file.checksum())));
-            upload = writer.snapshot(point, parts);
+            upload = writer.snapshot(point, time, parts);
         }
         return upload;
     }

@@ -39,6 +39,7 @@ final class SnapshotCopier {
     private final ArchiveTarget target;
     private final ReplicaContext context;
     private final IntactSnapshots store;
+    private final SnapshotTimes times;
     private final ArchiveHealth health;
     private volatile LogPoint newest = LogPoint.ZERO;
     private volatile long logBytesAtNewest;
@@ -78,9 +79,10 @@ final class SnapshotCopier {
         WHEN_DUE
     }
 
-    SnapshotCopier(ArchiveTarget target, IntactSnapshots store, ArchiveHealth health) {
+    SnapshotCopier(ArchiveTarget target, IntactSnapshots store, SnapshotTimes times, ArchiveHealth health) {
         this.target = target;
         this.store = store;
+        this.times = times;
         this.health = health;
         context = target.context();
     }
@@ -209,7 +211,7 @@ final class SnapshotCopier {
             return Next.AFTER_PAUSE;
         }
         pauses = 0;
-        upload = new PinnedUpload(writer, pointOf(store, local), store.pin(local));
+        upload = new PinnedUpload(writer, pointOf(store, local), times.of(local), store.pin(local));
         if (isClosed) {
             release();
         }

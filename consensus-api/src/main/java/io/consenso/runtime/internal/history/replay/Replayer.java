@@ -90,7 +90,7 @@ public final class Replayer implements Closeable {
             throws IOException {
         List<RecordedHistory.Snapshot> snapshots = history.snapshots();
         for (int i = snapshots.size() - 1; from != null && i >= 0; i--) {
-            if (from.includesSnapshot(history, pointOf(snapshots.get(i)))) {
+            if (from.includesSnapshot(snapshots.get(i))) {
                 return snapshots.get(i);
             }
         }

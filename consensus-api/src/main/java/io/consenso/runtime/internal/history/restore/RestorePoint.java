@@ -8,6 +8,7 @@ import io.consenso.runtime.internal.history.store.ArchivedHistory;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.runtime.internal.history.store.RecordedHistory.Snapshot;
+import io.consenso.runtime.internal.history.store.SnapshotChoice;
 import io.consenso.spi.Entry;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
@@ -16,14 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 
-/** The state of an archived history after one of its entries. Not thread-safe. */
-public record RestorePoint(ArchivedHistory history, LogPoint last) {
+/** The state of an archived history at a moment, and the last entry of that moment. Not thread-safe. */
+public record RestorePoint(ArchivedHistory history, Moment moment, LogPoint last) {
     private static final Logger LOG = ForeignText.logger("io.consenso.runtime.internal.restore.RestorePoint");
     private static final int WRITE_BYTES = 1 << 20;
 
     /** Finds the point of a moment. If the archive lacks it, throws and names the nearest one. */
     public static RestorePoint find(ArchivedHistory history, Moment moment) throws IOException {
-        RestorePoint point = new RestorePoint(history, moment.lastEntryIn(history));
+        RestorePoint point = new RestorePoint(history, moment, moment.lastEntryIn(history));
         if (point.last.index() == 0 || (moment.isTime() && point.last.timeMillis() == 0)) {
             throw point.tooEarly(moment);
         }
@@ -40,23 +41,67 @@ public record RestorePoint(ArchivedHistory history, LogPoint last) {
     }
 
     /**
-     * Stores the newest intact snapshot up to this point, and the entries after it. Streams both, and reads them once.
+     * Stores the newest intact snapshot from before the moment, and the entries after it. Streams both.
      *
      * @throws IllegalStateException if the target has data
      */
     public void restoreTo(RestoreTarget target) throws IOException {
         target.reserve();
-        List<Snapshot> snapshots = history.snapshots();
         List<String> damage = new ArrayList<>();
-        boolean isCopied = false;
-        for (int i = snapshots.size() - 1; i >= 0 && !isCopied; i--) {
-            isCopied = snapshots.get(i).index() <= last.index() && tryCopy(snapshots.get(i), target, damage);
-        }
-        if (!isCopied) {
-            copyLog(LogPoint.ZERO, target, damage);
-        }
+        copy(SnapshotChoice.of(history, moment, last), target, damage);
         target.complete(this);
         damage.forEach(cause -> LOG.warn("{} was restored from earlier data, because {}", history, cause));
+    }
+
+    /** Returns whether a restore may start after this entry. Two times can have the same last entry, but other snapshots. */
+    boolean mayStartAt(long index) throws IOException {
+        SnapshotChoice choice = SnapshotChoice.of(history, moment, last);
+        long early = choice.early().isEmpty() ? 0 : choice.early().get(0).index();
+        return index <= early
+                || (choice.substitutes().stream().anyMatch(snapshot -> snapshot.index() == index)
+                        && !choice.canStartAt(history, early));
+    }
+
+    private void copy(SnapshotChoice choice, RestoreTarget target, List<String> damage) throws IOException {
+        for (Snapshot snapshot : choice.early()) {
+            if (!choice.canStartAt(history, snapshot.index())) {
+                break;
+            } else if (tryCopy(snapshot, target, damage)) {
+                logSkipped(choice);
+                return;
+            }
+        }
+        if (choice.canStartAt(history, 0)) {
+            copyLog(LogPoint.ZERO, target, damage);
+            logSkipped(choice);
+            return;
+        }
+        for (Snapshot snapshot : choice.substitutes()) {
+            if (choice.canStartAt(history, snapshot.index()) && tryCopy(snapshot, target, damage)) {
+                LOG.warn(
+                        "{} has no state from before {}; the snapshot of entry {} has no later command, but may have"
+                                + " been taken later",
+                        history,
+                        moment,
+                        snapshot.index());
+                return;
+            }
+        }
+        damage.add("no intact state from before that time leads to it, and a later build may have taken the snapshot of"
+                + " entry " + choice.skippedTo());
+        throw new IOException(history + " cannot be restored to " + moment + ": " + String.join("; ", damage)
+                + "; to accept that snapshot, restore with --until " + last.index());
+    }
+
+    private void logSkipped(SnapshotChoice choice) {
+        if (choice.skippedTo() > 0) {
+            LOG.info(
+                    "{}: skips the snapshot of entry {}, which may have been taken after {}; --until {} would use it",
+                    history,
+                    choice.skippedTo(),
+                    moment,
+                    last.index());
+        }
     }
 
     private boolean tryCopy(Snapshot snapshot, RestoreTarget target, List<String> damage) throws IOException {

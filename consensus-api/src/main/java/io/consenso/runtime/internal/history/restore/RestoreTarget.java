@@ -44,8 +44,10 @@ public record RestoreTarget(Storage storage, String group, PeerId self) {
     }
 
     /** Returns whether this point is restored already, and no replica has written since. */
-    public boolean has(RestorePoint point) {
-        return storage.log(group).hardState().equals(Optional.of(completed(point)));
+    public boolean has(RestorePoint point) throws IOException {
+        Log log = storage.log(group);
+        return log.hardState().equals(Optional.of(completed(point)))
+                && point.mayStartAt(log.floor().index());
     }
 
     /** Leaves the group empty and incomplete. Throws {@link IllegalStateException} if it has data that counts. */

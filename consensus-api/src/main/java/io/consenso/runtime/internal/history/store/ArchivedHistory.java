@@ -17,6 +17,7 @@ public final class ArchivedHistory implements RecordedHistory {
     final Folder registry;
     final Folder folder;
     final Folder manifests;
+    final Folder times;
     final Folder chunks;
     final ArchivedLog log;
     private final String group;
@@ -29,6 +30,7 @@ public final class ArchivedHistory implements RecordedHistory {
         name = Registration.escape(group) + "_" + identity;
         folder = new Folder(registry.store(), name + "/");
         manifests = folder.child("snapshots");
+        times = folder.child("taken");
         chunks = folder.child("chunks");
         log = new ArchivedLog(folder.child("log"));
     }

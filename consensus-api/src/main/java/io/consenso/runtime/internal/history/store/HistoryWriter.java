@@ -40,12 +40,12 @@ public final class HistoryWriter {
     }
 
     /** Begins to upload a snapshot, whose content consists of these parts. */
-    public SnapshotUpload snapshot(LogPoint point, List<SnapshotPart> parts) throws IOException {
+    public SnapshotUpload snapshot(LogPoint point, SnapshotTime time, List<SnapshotPart> parts) throws IOException {
         // The archive may have been emptied since this writer began.
         if (history.registration().isEmpty()) {
             history.registry.put(history.name, registration::writeTo);
         }
-        return new SnapshotUpload(history, point, parts);
+        return new SnapshotUpload(history, point, time, parts);
     }
 
     /** Deletes up to so many expired objects of this group. Returns false if there may be more. */

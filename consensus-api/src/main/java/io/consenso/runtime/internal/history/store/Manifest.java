@@ -24,7 +24,8 @@ record Manifest(ArchivedHistory history, LogPoint point, String name) implements
                 .toList();
     }
 
-    static Manifest write(ArchivedHistory history, LogPoint point, List<StoredPart> parts) throws IOException {
+    static Manifest write(ArchivedHistory history, LogPoint point, SnapshotTime time, List<StoredPart> parts)
+            throws IOException {
         ByteBuffer out = ByteBuffer.allocate(parts.size() * (3 * Long.BYTES + Integer.BYTES));
         for (StoredPart stored : parts) {
             SnapshotPart part = stored.part();
@@ -36,6 +37,8 @@ record Manifest(ArchivedHistory history, LogPoint point, String name) implements
         Bytes content = Bytes.wrap(out.array());
         String name = Folder.number(point.index()) + "-" + point.timeMillis() + "-"
                 + HexFormat.of().toHexDigits(content.crc32c());
+        // First, because a manifest without a time counts as one of an older release.
+        time.write(history, name);
         history.manifests.put(name, content);
         return new Manifest(history, point, name);
     }

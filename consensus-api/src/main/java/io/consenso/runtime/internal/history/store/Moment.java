@@ -117,11 +117,13 @@ public record Moment(long index, long timeMillis) {
     }
 
     /** Returns whether this moment includes a snapshot. An archive can show that one with an earlier log time is too late. */
-    public boolean includesSnapshot(RecordedHistory history, LogPoint snapshot) throws IOException {
-        return includes(snapshot)
+    public boolean includesSnapshot(RecordedHistory.Snapshot snapshot) throws IOException {
+        LogPoint point = new LogPoint(snapshot.index(), snapshot.timeMillis());
+        return includes(point)
                 && !(isTime()
-                        && history instanceof ArchivedHistory archived
-                        && TimeSearch.isTooLate(archived, this, snapshot));
+                        && snapshot instanceof Manifest archived
+                        && (SnapshotChoice.isReplaceable(archived, this)
+                                || TimeSearch.isTooLate(archived.history(), this, point)));
     }
 
     /** Returns whether neither the index nor the log time of a point is after this moment. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -22,7 +23,7 @@ final class Retention {
     }
 
     boolean expire(Archive archive, ArchivedHistory own, long nowMillis) throws IOException {
-        Manifest base = base(Manifest.list(own), Math.min(nowMillis, own.end().timeMillis()));
+        Manifest base = base(own, nowMillis);
         if (base == null) {
             return true;
         }
@@ -37,15 +38,21 @@ final class Retention {
 
     /**
      * Returns the newest snapshot that is older than the retention. The longest interval between snapshots does not count
-     * towards its age, because the clock may have jumped in it.
+     * towards its age, because the clock may have jumped in it. It must also have been taken before the retention,
+     * because a restore to an earlier time needs an earlier snapshot.
      */
-    private @Nullable Manifest base(List<Manifest> manifests, long nowMillis) throws IOException {
+    private @Nullable Manifest base(ArchivedHistory history, long wallMillis) throws IOException {
+        List<Manifest> manifests = Manifest.list(history);
+        Map<String, SnapshotTime> times = SnapshotTime.list(history);
+        long nowMillis = Math.min(wallMillis, history.end().timeMillis());
         long later = nowMillis;
         long longest = 0;
         for (int i = manifests.size() - 1; i >= 0; i--) {
             long time = Math.min(later, manifests.get(i).timeMillis());
             longest = Math.max(longest, later - time);
+            SnapshotTime taken = times.get(manifests.get(i).name());
             if (nowMillis - time - longest >= Math.max(1, retentionMillis)
+                    && (taken == null || wallMillis - taken.takenMillis() >= retentionMillis)
                     && canReplaceEarlier(manifests.get(i), manifests.get(0))) {
                 return manifests.get(i);
             }
@@ -91,6 +98,11 @@ final class Retention {
         for (Manifest manifest : Manifest.list(history)) {
             if (manifest.index() < base.index() && deletionsLeft > 0) {
                 delete(history.manifests, manifest.name());
+            }
+        }
+        for (Matcher time : history.times.list(SnapshotTime.NAME, "").all()) {
+            if (Long.parseLong(time.group(2)) < base.index() && deletionsLeft > 0) {
+                delete(history.times, time.group());
             }
         }
         Folder.Listing segments = history.log.segmentsAfter(0);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotUpload {
     private final ArchivedHistory history;
     private final LogPoint point;
+    private final SnapshotTime time;
     private final List<SnapshotPart> parts;
     private final List<StoredPart> done = new ArrayList<>();
     private final Map<SnapshotPart, StoredPart> reusable = new HashMap<>();
@@ -32,9 +33,11 @@ public final class SnapshotUpload {
         Bytes read(long offset, int length) throws IOException;
     }
 
-    SnapshotUpload(ArchivedHistory history, LogPoint point, List<SnapshotPart> parts) throws IOException {
+    SnapshotUpload(ArchivedHistory history, LogPoint point, SnapshotTime time, List<SnapshotPart> parts)
+            throws IOException {
         this.history = history;
         this.point = point;
+        this.time = time;
         this.parts = parts.stream().filter(part -> part.length() > 0).toList();
         begin();
     }
@@ -97,7 +100,7 @@ public final class SnapshotUpload {
      * So either the reused chunks stay, or this notices that they may not.
      */
     private boolean commit() throws IOException {
-        Manifest written = Manifest.write(history, point, done);
+        Manifest written = Manifest.write(history, point, time, done);
         List<Manifest> manifests = Manifest.list(history);
         if (manifests.size() > 2
                 && manifests.get(0).equals(written)

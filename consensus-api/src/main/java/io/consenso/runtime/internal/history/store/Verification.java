@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 
 /** Reads the objects of a history to find out what can be restored. A file that snapshots share is read once. */
 public final class Verification {
@@ -78,6 +79,10 @@ public final class Verification {
         damageOf(() -> history.registry.get(history.name, Registration::read)).ifPresent(this::note);
         damageOf(() -> history.folder.find(ArchivedHistory.HEARTBEAT, ByteBuffer::getLong))
                 .ifPresent(this::note);
+        for (Matcher time : history.times.list(SnapshotTime.NAME, "").all()) {
+            damageOf(() -> history.times.find(time.group(), ByteBuffer::remaining))
+                    .ifPresent(this::note);
+        }
         long end = Math.max(history.heartbeat().index(), history.end().index());
         List<LogPoint> starts = new ArrayList<>(List.of(LogPoint.ZERO));
         for (Manifest manifest : Manifest.list(history)) {

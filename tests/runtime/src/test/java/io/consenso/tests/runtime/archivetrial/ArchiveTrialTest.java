@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.EngineTest;
+import io.consenso.tests.runtime.fixture.Protocol;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link ArchiveTrial} and {@link RolloutTrial}. The properties {@code consenso.seed} and {@code consenso.seeds} select other seeds. */
+/** Runs {@link ArchiveTrial}, {@link RolloutTrial} and {@link RollbackTrial}. The properties {@code consenso.seed} and {@code consenso.seeds} select other seeds. */
 @Tag("process")
 class ArchiveTrialTest extends EngineTest {
     /** So many seeds have every case, wherever they begin. The first three have them too. */
@@ -22,12 +23,26 @@ class ArchiveTrialTest extends EngineTest {
     @Test
     void eachBuildRestoresItsMomentsAfterARollout() {
         // In one of the first seeds, members that differ have snapshots of the same entry.
-        long first = Long.getLong("consenso.seed", 7_000);
-        int seeds = Integer.getInteger("consenso.seeds", Long.getLong("consenso.seed") == null ? Seeds.share(60) : 1);
+        forEachSeed(7_000, 60, RolloutTrial::run);
+    }
+
+    @Test
+    void aTimeBeforeAFaultyBuildGivesTheStateOfThatTime() {
+        forEachSeed(1, 30, RollbackTrial::run);
+    }
+
+    private interface Trial {
+        void run(Setting setting, Protocol protocol) throws IOException;
+    }
+
+    private void forEachSeed(long usualFirst, int usualCount, Trial trial) {
+        long first = Long.getLong("consenso.seed", usualFirst);
+        int seeds = Integer.getInteger(
+                "consenso.seeds", Long.getLong("consenso.seed") == null ? Seeds.share(usualCount) : 1);
         for (long seed = first; seed < first + seeds; seed++) {
             var setting = new Setting(seed, new Chronicle(), new SplittableRandom(seed), new TreeMap<>());
             try {
-                RolloutTrial.run(setting, protocol);
+                trial.run(setting, protocol);
             } catch (IOException | RuntimeException | AssertionError e) {
                 throw new AssertionError(protocol + " with -Dconsenso.seed=" + seed + ": " + e.getMessage(), e);
             }

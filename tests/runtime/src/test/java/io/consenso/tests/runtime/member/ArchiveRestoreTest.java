@@ -19,6 +19,7 @@ import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.HistoryWriter;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.history.store.SnapshotPart;
+import io.consenso.runtime.internal.history.store.SnapshotTime;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Storage;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
@@ -69,7 +70,10 @@ class ArchiveRestoreTest extends ReplicaTest {
             if (count == 3 || count == 6) {
                 assertThat(checkpoint(leader).index()).isEqualTo(end.index());
                 var stored = snapshots(leader).latest().orElseThrow();
-                var upload = writer.snapshot(end, List.of(new SnapshotPart(0, stored.length(), stored.checksum())));
+                var upload = writer.snapshot(
+                        end,
+                        new SnapshotTime(0, end.timeMillis()),
+                        List.of(new SnapshotPart(0, stored.length(), stored.checksum())));
                 while (!upload.step((offset, length) -> snapshots(leader).read(stored, offset, length))) {}
             }
         }
@@ -274,6 +278,32 @@ class ArchiveRestoreTest extends ReplicaTest {
         hooks(FIRST).reply = reply -> reply;
         crashAndRestart();
         assertContinuesAfter(9);
+    }
+
+    private void restoreWithOtherReplies() {
+        prepareRestore("latest");
+        hooks(FIRST).reply = reply -> Bytes.ofUtf8("other");
+        cluster.start();
+        run(30_000);
+        assertThat(replica(FIRST).health().problem().orElse("ready"))
+                .contains("start the build that has acknowledged it", "set haltOnDivergence(false)");
+    }
+
+    @Test
+    void aPlainStateMachineWithOtherRepliesKeepsTheLogToo() {
+        restoreWithOtherReplies();
+        hooks(FIRST).reply = reply -> reply;
+        crashAndRestart();
+        assertContinuesAfter(9);
+    }
+
+    @Test
+    void repliesThatMayDifferAreRestoredWithTheOptionThatTheMessageNames() {
+        restoreWithOtherReplies();
+        cluster.options(options.haltOnDivergence(false).build());
+        crashAndRestart();
+        awaitReady();
+        assertThat(cluster.machine(FIRST).journal().commands()).isEqualTo(commands);
     }
 
     @Test
