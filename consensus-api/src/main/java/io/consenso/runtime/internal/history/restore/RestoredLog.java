@@ -71,6 +71,7 @@ public final class RestoredLog extends LoopTask {
         hold = loop.holds().create("the end of the restored log", Holds.Scope.SERVING);
         if (exists(replicaLog.stored(), loop.tail())) {
             hold.set(true);
+            seals.beginRestoredLog(lastIndex);
             replicaLog.stored().beginHistoryIfRestored(loop.context(), lastIndex);
         }
     }

@@ -29,6 +29,9 @@ public final class Seals {
     private static final int UNSEALED_MAX = 8_192;
     private static final long UNSEALED_BYTES_MAX = 2 << 20;
 
+    private static final String REPLIES_MAY_DIFFER =
+            " (if the replies may differ, for example because they name their node, set haltOnDivergence(false))";
+
     private final ReplicaContext context;
     private final AppliedState apply;
     private final DivergenceGuard guard;
@@ -62,6 +65,9 @@ public final class Seals {
 
     private volatile long differences;
 
+    /** The last entry of the log that a restore has stored, if this replica applies one. */
+    private long restoredTo;
+
     /** @param mismatchChanged called on the apply lane, without a lock */
     Seals(ReplicaContext context, AppliedState apply, DivergenceGuard guard, Replay replay, Runnable mismatchChanged) {
         this.context = context;
@@ -73,6 +79,11 @@ public final class Seals {
 
     synchronized void observe(OutcomeObserver added) {
         observer = added;
+    }
+
+    /** Accepts no other replies in a restored log by default, because no peer can show that they are harmless. */
+    public synchronized void beginRestoredLog(long lastIndex) {
+        restoredTo = lastIndex;
     }
 
     /** Returns the memory for the calls of the next entry. */
@@ -198,6 +209,10 @@ public final class Seals {
             showToObserver(sealed, build);
             if (digest != base.digest() && endsTolerance(sealed)) {
                 guard.setOtherRejection(describe(index, digest, sealed.calls(), build));
+            } else if (digest != base.digest() && guard.acceptsOtherReplies() && apply.appliedIndex() < restoredTo) {
+                Mismatch found = describe(index, digest, sealed.calls(), build);
+                guard.setOtherRejection(
+                        new Mismatch(index, found.isFirst(), found.isBinding(), found.text() + REPLIES_MAY_DIFFER));
             } else if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
                 Mismatch found = describe(index, digest, sealed.calls(), build);
                 guard.setMismatch(found);
