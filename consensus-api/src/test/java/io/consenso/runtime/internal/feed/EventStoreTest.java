@@ -117,7 +117,8 @@ class EventStoreTest {
         }
         LongUnaryOperator keptMebibytesAfterSeconds = seconds -> {
             for (int i = 0; i < seconds; i++) {
-                time.nanos += Duration.ofSeconds(1).toNanos();
+                long before = time.nanos;
+                time.nanos = before + Duration.ofSeconds(1).toNanos();
                 retention.invalidate();
                 store.dropExpired(0);
             }
