@@ -393,8 +393,8 @@ public final class NettyOptions {
 
         /**
          * Sets how long a connection may receive nothing before it is closed. An attempt to connect ends after half of
-         * this time. Both sides send something every quarter of it. Use more than twice the round trip of the network,
-         * and the same value on all peers. Default: 1.5 s.
+         * this time. Use more than twice the round trip of the network. Members and clients may have different values.
+         * Default: 1.5 s.
          */
         public Builder idleTimeout(Duration timeout) {
             idleTimeout = timeout;

@@ -4,6 +4,7 @@ package io.consenso.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -23,6 +24,15 @@ public final class Await {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         return true;
+    }
+
+    /** Fails if the condition becomes false within this time. */
+    public static void holds(Duration time, BooleanSupplier condition) {
+        long start = System.nanoTime();
+        sure("the time passes", () -> {
+            assertThat(condition.getAsBoolean()).isTrue();
+            return System.nanoTime() - start > time.toNanos();
+        });
     }
 
     public static void sure(String what, BooleanSupplier condition) {

@@ -18,8 +18,14 @@ import java.util.function.UnaryOperator;
 public final class Cluster implements AutoCloseable {
     public final Map<PeerId, InetSocketAddress> addresses;
     public final Map<PeerId, NettyTransport> transports = new TreeMap<>();
+    private final Security security;
 
     public Cluster(List<PeerId> ids) throws IOException {
+        this(ids, Security.PLAIN);
+    }
+
+    public Cluster(List<PeerId> ids, Security security) throws IOException {
+        this.security = security;
         addresses = freeAddresses(ids);
     }
 
@@ -55,7 +61,7 @@ public final class Cluster implements AutoCloseable {
         NettyOptions defaults = NettyOptions.builder(id, peers)
                 .idleTimeout(Duration.ofMinutes(1))
                 .build();
-        NettyTransport transport = NettyTransport.bind(options.apply(defaults));
+        NettyTransport transport = NettyTransport.bind(options.apply(security.apply(defaults)));
         transports.put(id, transport);
         return transport;
     }

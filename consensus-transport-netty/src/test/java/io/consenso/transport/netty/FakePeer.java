@@ -23,17 +23,25 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
-/** The other side of a connection on a plain socket. It sends only what a test tells it to send. */
+/** The other side of a connection on a blocking socket. It sends only what a test tells it to send. */
 @SuppressWarnings("exports") // public only for the tests in the packages below
 public final class FakePeer implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 60_000;
 
+    private final Socket link;
     private final Socket socket;
     private final DataInputStream in;
     private long instance;
 
     public FakePeer(Socket socket) throws IOException {
+        this(socket, socket);
+    }
+
+    /** @param socket the link itself, or TLS on top of it */
+    private FakePeer(Socket link, Socket socket) throws IOException {
+        this.link = link;
         this.socket = socket;
         socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(socket.getInputStream());
@@ -52,6 +60,18 @@ public final class FakePeer implements AutoCloseable {
             throws IOException {
         FakePeer peer = dial(address);
         peer.instance = instance;
+        return greet(peer, from, to);
+    }
+
+    public static FakePeer connected(InetSocketAddress address, String from, String to, Security security)
+            throws IOException {
+        Socket link = new SlowSocket();
+        link.setTcpNoDelay(true);
+        link.connect(address);
+        return greet(new FakePeer(link, security.apply(link, "member:" + from)), from, to);
+    }
+
+    private static FakePeer greet(FakePeer peer, String from, String to) throws IOException {
         peer.magic().hello(WireFormat.VERSION, "default", from, to).awaitMagic();
         peer.nextHandshake();
         String refusal = peer.nextHandshake().getVerdict().getRefusal();
@@ -63,11 +83,15 @@ public final class FakePeer implements AutoCloseable {
 
     /** Connects as a client. Throws the reason if it is refused. */
     public static FakePeer client(InetSocketAddress address) throws IOException {
-        Socket socket = new Socket();
+        return client(address, Security.PLAIN);
+    }
+
+    public static FakePeer client(InetSocketAddress address, Security security) throws IOException {
+        Socket socket = new SlowSocket();
         socket.setReceiveBufferSize(32 << 10);
         socket.setTcpNoDelay(true);
         socket.connect(address);
-        FakePeer peer = new FakePeer(socket);
+        FakePeer peer = new FakePeer(socket, security.apply(socket, "client"));
         Hello.Builder hello = Hello.newBuilder()
                 .setLowestVersion(WireFormat.VERSION)
                 .setHighestVersion(WireFormat.VERSION)
@@ -123,7 +147,22 @@ public final class FakePeer implements AutoCloseable {
     }
 
     public FakePeer heartbeat() throws IOException {
-        return raw(bytes(WireFormat.heartbeat(UnpooledByteBufAllocator.DEFAULT)));
+        return raw(bytes(WireFormat.heartbeat(UnpooledByteBufAllocator.DEFAULT, Bytes.EMPTY)));
+    }
+
+    /** Holds back all further output until {@link #release}. Only for a peer that was made with a {@link Security}. */
+    public FakePeer hold() {
+        ((SlowSocket) link).hold();
+        return this;
+    }
+
+    /** Sends at most this many of the bytes that are held back. */
+    public void release(int count) {
+        try {
+            ((SlowSocket) link).release(count);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public FakePeer raw(byte... bytes) throws IOException {
@@ -167,7 +206,25 @@ public final class FakePeer implements AutoCloseable {
         return Handshake.parseFrom(nextBody());
     }
 
+    /** Skips ordinary heartbeats and their answers, which may come at any time. */
     public ReceivedFrame nextFrame() throws IOException {
+        long start = System.nanoTime();
+        ReceivedFrame frame = nextRecord();
+        while (frame.group().isEmpty() && !frame.isPing() && frame.payload().length() <= 1) {
+            requireInTime(start);
+            frame = nextRecord();
+        }
+        return frame;
+    }
+
+    /** Heartbeats keep the timeout of the socket from expiring. */
+    private static void requireInTime(long startNanos) throws SocketTimeoutException {
+        if (System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)) {
+            throw new SocketTimeoutException();
+        }
+    }
+
+    public ReceivedFrame nextRecord() throws IOException {
         return ReceivedFrame.parse(nextBody());
     }
 
@@ -180,9 +237,10 @@ public final class FakePeer implements AutoCloseable {
 
     /** Reads until the other side closes the connection. */
     public void awaitClosed() {
+        long start = System.nanoTime();
         try {
             while (in.read() >= 0) {
-                // Ignore the remaining bytes.
+                requireInTime(start);
             }
         } catch (SocketTimeoutException e) {
             throw new UncheckedIOException("still open", e);
@@ -193,7 +251,7 @@ public final class FakePeer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        link.close();
     }
 
     private static byte[] bytes(ByteBuf buffer) {

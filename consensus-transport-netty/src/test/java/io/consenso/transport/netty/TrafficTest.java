@@ -18,19 +18,27 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @ExtendWith(NoLeaks.class)
+@ParameterizedClass
+@EnumSource(Security.class)
 class TrafficTest {
     private static final PeerId A = PeerId.of("a");
     private static final PeerId B = PeerId.of("b");
     private static final PeerId C = PeerId.of("c");
     private static final int KIB = 1 << 10;
 
+    @Parameter
+    private Security security;
+
     private Cluster cluster;
 
     @BeforeEach
     void open() throws IOException {
-        cluster = new Cluster(List.of(A, B, C));
+        cluster = new Cluster(List.of(A, B, C), security);
     }
 
     @AfterEach
@@ -106,7 +114,7 @@ class TrafficTest {
                         .frameBytesMax(64 * KIB)
                         .outboundBytesMax(512 * KIB)
                         .build());
-        try (FakePeer a = FakePeer.connected(b.localAddress(), "a", "b")) {
+        try (FakePeer a = FakePeer.connected(b.localAddress(), "a", "b", security)) {
             Await.sure("connected", () -> b.isConnected(A));
             Bytes ballast = Bytes.wrap(new byte[60 * KIB]);
             long number = 0;
@@ -161,7 +169,7 @@ class TrafficTest {
     @Test
     void everyFormOfAHeaderFindsItsReceiver() throws IOException {
         NettyTransport b = cluster.startAlone(B, options -> options);
-        try (FakePeer a = FakePeer.connected(b.localAddress(), "a", "b")) {
+        try (FakePeer a = FakePeer.connected(b.localAddress(), "a", "b", security)) {
             for (String group : List.of("", "g", "gr\u00fcn", "g".repeat(125), "g".repeat(126), "g".repeat(300))) {
                 Recorder recorder = new Recorder();
                 b.subscribe(group, recorder);

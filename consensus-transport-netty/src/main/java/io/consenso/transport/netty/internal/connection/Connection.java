@@ -14,6 +14,7 @@ import io.consenso.transport.netty.internal.flow.Heartbeat;
 import io.consenso.transport.netty.internal.flow.MemberGate;
 import io.consenso.transport.netty.internal.flow.SendQueue;
 import io.consenso.transport.netty.internal.flow.SendQuota;
+import io.consenso.transport.netty.internal.tls.TlsHandler;
 import io.consenso.transport.netty.internal.wire.FrameReader;
 import io.consenso.transport.netty.internal.wire.ReceivedFrame;
 import io.consenso.transport.netty.internal.wire.WireFormat;
@@ -45,6 +46,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final Heartbeat heartbeat;
     private final FrameReader.Gate gate;
     private final @Nullable FrameReader reader;
+    private final @Nullable TlsHandler tls;
     private final CongestionMeter congestion;
 
     /** Null unless the other side is a client. */
@@ -76,6 +78,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             endpoint.connections().addMember(channel);
         }
         congestion = new CongestionMeter(System::nanoTime, outbox::queueHeartbeat);
+        tls = channel.pipeline().get(TlsHandler.class);
         reader = channel.pipeline().get(FrameReader.class);
         if (reader != null) {
             reader.setGate(gate);
@@ -222,8 +225,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns true, because a heartbeat is never postponed. */
     private boolean onHeartbeat(ReceivedFrame frame) {
-        if (frame.isPing()) {
-            outbox.answerPing();
+        if (frame.isPing() || frame.payload().length() == 0) {
+            outbox.answerHeartbeat();
         } else if (!isLossless()) {
             congestion.onHeartbeat(frame.payload());
         }
@@ -261,8 +264,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         framesInPass = 0;
         heartbeat.onData();
         if (reader != null && !isLossless()) {
-            congestion.onRead(reader.isInRecord());
+            congestion.onRead(reader.isInRecord() || bytesInTls() > 0);
         }
+    }
+
+    /** Returns the bytes that have arrived, but that the reader has not seen yet. */
+    private int bytesInTls() {
+        return tls == null ? 0 : tls.incompleteBytes();
     }
 
     @Override
@@ -307,7 +315,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             // Its heartbeats wait in the socket.
             heartbeat.onData();
         }
-        flow.tick().ifPresent(reason -> {
+        flow.tick(bytesInTls()).ifPresent(reason -> {
             warnOfClient(reason);
             // Lets the kernel drop the unsent bytes, too.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);

@@ -54,10 +54,14 @@ public final class ClientFlow {
         return gate;
     }
 
-    /** Called at each tick of the {@link Heartbeat}. Returns the reason if the connection must be closed. */
-    public Optional<String> tick() {
+    /**
+     * Called at each tick of the {@link Heartbeat}. Returns the reason if the connection must be closed.
+     *
+     * @param bytesInTls the bytes that have arrived, but cannot be decrypted yet
+     */
+    public Optional<String> tick(int bytesInTls) {
         gate.tick();
-        if (input.isTooSlow(gate.heldBytes(), gate.readBytes())) {
+        if (input.isTooSlow(gate.heldBytes(), gate.readBytes() + bytesInTls)) {
             return Optional.of("it sends a frame of " + gate.heldBytes() + " bytes too slowly");
         } else if (output.isTooSlow(quota.heldBytes(), outbox.writtenBytes())) {
             return Optional.of("it reads too slowly, and " + quota.heldBytes() + " bytes wait for it");

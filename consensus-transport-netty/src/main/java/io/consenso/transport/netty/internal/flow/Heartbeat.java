@@ -3,7 +3,6 @@
 package io.consenso.transport.netty.internal.flow;
 
 import io.consenso.transport.netty.internal.thread.EventLoops;
-import io.consenso.transport.netty.internal.wire.WireFormat;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -14,11 +13,22 @@ import java.util.List;
 /**
  * Detects a peer that no longer sends but has not closed its connection, as after a network failure. TCP alone would
  * retransmit for many minutes, and would resume late once the network works again. Must run on the event loop.
+ *
+ * <p>Neither side knows the idle timeout of the other. So a side pings a silent peer before it gives up. Builds up to
+ * 0.6 answer pings but do not send them for this purpose, so {@code Connection} also answers their heartbeats.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
 public final class Heartbeat {
     /** The ticks in one idle timeout. */
     static final int TICKS = 4;
+
+    /** This leaves three ticks for the answer. */
+    private static final int SILENT_TICKS_BEFORE_PING = 2;
+
+    /**
+     * A quarter of the default idle timeout. A ping is not seen while it waits behind a long frame, or while reading is
+     * paused. A peer with the default timeout must get heartbeats then, however long the timeout of this side is.
+     */
+    private static final long BEAT_NANOS_MAX = Duration.ofMillis(375).toNanos();
 
     private final Channel channel;
     private final SendQueue outbox;
@@ -26,6 +36,8 @@ public final class Heartbeat {
     private final Runnable onSilence;
     private final Future<?> ticking;
     private final List<Promise<Boolean>> pings = new ArrayList<>();
+    private final long beatsPerTick;
+    private long beats;
     private int silentTicks;
 
     public Heartbeat(Channel channel, SendQueue outbox, Duration idleTimeout, Runnable onTick, Runnable onSilence) {
@@ -34,9 +46,11 @@ public final class Heartbeat {
         this.onTick = onTick;
         this.onSilence = onSilence;
         long tickNanos = idleTimeout.toNanos() / TICKS;
+        beatsPerTick = (tickNanos - 1) / BEAT_NANOS_MAX + 1;
+        long beatNanos = tickNanos / beatsPerTick;
         // A fixed delay, not a fixed rate: after a pause of the process, a fixed rate would run all missed ticks before
         // the first read and report a timeout.
-        ticking = EventLoops.repeat(channel.eventLoop(), this::tick, tickNanos, tickNanos);
+        ticking = EventLoops.repeat(channel.eventLoop(), this::beat, beatNanos, beatNanos);
     }
 
     /** Records that data has arrived, even if it is only part of a frame. */
@@ -53,7 +67,7 @@ public final class Heartbeat {
         if (ticking.isCancelled()) {
             completePings(false);
         } else {
-            channel.writeAndFlush(WireFormat.ping(channel.alloc()), channel.voidPromise());
+            outbox.sendPing();
         }
     }
 
@@ -67,20 +81,23 @@ public final class Heartbeat {
         completePings(false);
     }
 
-    private void tick() {
+    private void beat() {
         if (!channel.isOpen()) {
             // After an error the connection may be missing from the pipeline. Then nothing else stops this task.
             ticking.cancel(false);
             return;
         }
-        onTick.run();
-        silentTicks++;
+        boolean isTick = ++beats % beatsPerTick == 0;
+        if (isTick) {
+            onTick.run();
+            silentTicks++;
+        }
         if (silentTicks > TICKS) {
             onSilence.run();
-            return;
-        }
-        // This also writes the frames whose sender has failed to schedule that.
-        if (!outbox.hasWritten()) {
+        } else if (isTick && silentTicks >= SILENT_TICKS_BEFORE_PING) {
+            outbox.sendPing();
+        } else if (!outbox.hasWritten()) {
+            // This also writes the frames whose sender has failed to schedule that.
             outbox.sendHeartbeat();
         }
     }

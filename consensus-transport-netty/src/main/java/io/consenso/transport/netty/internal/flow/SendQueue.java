@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
 public final class SendQueue {
+    /** The payload of a heartbeat that answers another one. Only empty ones are answered, so the exchange ends. */
+    private static final Bytes ANSWER = Bytes.wrap(new byte[1]);
+
     private final Channel channel;
     private final Counters counters;
     private final SendQuota quota;
@@ -42,7 +45,10 @@ public final class SendQueue {
     private int writesInProgress;
     private long writtenBytes;
     private boolean hasWritten;
-    private boolean isHeartbeatDue;
+    private boolean isPingDue;
+
+    /** The payload of the heartbeat that is due, if any. */
+    private @Nullable Bytes dueHeartbeat;
 
     public SendQueue(Channel channel, NettyOptions options, Counters counters, SendQuota quota) {
         this.channel = channel;
@@ -99,14 +105,20 @@ public final class SendQueue {
     }
 
     /** Sends a heartbeat, unless other bytes are on their way. So heartbeats never pile up. Event loop. */
-    public void answerPing() {
-        isHeartbeatDue = true;
+    public void answerHeartbeat() {
+        dueHeartbeat = ANSWER;
         wakeUp();
     }
 
     /** Writes the queued frames or a heartbeat now, without waiting for a turn. Event loop. */
     void sendHeartbeat() {
-        isHeartbeatDue = true;
+        dueHeartbeat = Bytes.EMPTY;
+        drain();
+    }
+
+    /** Writes a ping ahead of the queued frames, without waiting for a turn. Event loop. */
+    void sendPing() {
+        isPingDue = true;
         drain();
     }
 
@@ -170,14 +182,21 @@ public final class SendQueue {
         // Reset this before reading the queue: a sender that adds a frame later must schedule the next run.
         isWakeUpDue.set(false);
         try {
-            while (!isClosed && channel.isWritable() && hasCurrent()) {
-                writePiece();
+            while (!isClosed && channel.isWritable() && (isPingDue || hasCurrent())) {
+                if (isPingDue && current == null) {
+                    ChannelPromise written = promise(null, 0);
+                    write(WireFormat.ping(channel.alloc()), written);
+                    isPingDue = false;
+                } else {
+                    writePiece();
+                }
             }
-            if (isHeartbeatDue && writesInProgress == 0 && current == null && !isClosed) {
+            if (dueHeartbeat != null && writesInProgress == 0 && current == null && !isClosed) {
                 ChannelPromise written = promise(null, 0);
-                write(WireFormat.heartbeat(channel.alloc()), written);
+                hasWritten |= dueHeartbeat.equals(ANSWER);
+                write(WireFormat.heartbeat(channel.alloc(), dueHeartbeat), written);
             }
-            isHeartbeatDue = false;
+            dueHeartbeat = null;
             if (writesInProgress > 0) {
                 channel.flush();
             } else if (isEnding && current == null && waiting.isEmpty()) {
@@ -243,7 +262,7 @@ public final class SendQueue {
         return writtenBytes;
     }
 
-    /** Returns whether a frame was written since the last call. Must run on the event loop. */
+    /** Returns whether a frame or an answer was written since the last call. Must run on the event loop. */
     boolean hasWritten() {
         boolean answer = hasWritten;
         hasWritten = false;

@@ -55,9 +55,7 @@ final class HandshakeThreads {
     /** Adds the handlers for TLS to the front of the pipeline. */
     void secure(Channel channel, SSLEngine engine) {
         Handshake handshake = new Handshake(channel, engine.getUseClientMode());
-        SslHandler tls = new SslHandler(engine, handshake);
-        // HandshakeHandler has the time limit for both handshakes.
-        tls.setHandshakeTimeoutMillis(0);
+        SslHandler tls = new TlsHandler(engine, handshake);
         tls.handshakeFuture().addListener(done -> handshake.isOver = done.isSuccess());
         channel.pipeline().addFirst(handshake, tls);
     }

@@ -112,10 +112,6 @@ public final class WireFormat {
         return Bytes.wrap(out.toByteArray());
     }
 
-    public static ByteBuf heartbeat(ByteBufAllocator allocator) {
-        return record(allocator, HEARTBEAT);
-    }
-
     public static ByteBuf heartbeat(ByteBufAllocator allocator, Bytes payload) {
         return record(allocator, Bytes.concat(List.of(HEARTBEAT, payload)));
     }

@@ -12,19 +12,21 @@ import io.consenso.transport.netty.Cluster;
 import io.consenso.transport.netty.FakePeer;
 import io.consenso.transport.netty.NettyTransport;
 import io.consenso.transport.netty.NoLeaks;
+import io.consenso.transport.netty.Security;
 import io.consenso.transport.netty.internal.wire.ReceivedFrame;
 import io.consenso.transport.netty.internal.wire.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how both sides of a connection learn that their frames wait. */
 @ExtendWith(NoLeaks.class)
@@ -79,20 +81,22 @@ class CongestionTest {
     }
 
     @Tag("process")
-    @Test
-    void aFrameThatArrivesSlowlyIsReportedToItsSender() throws IOException {
-        try (Cluster cluster = new Cluster(List.of(A, B))) {
+    @ParameterizedTest
+    @EnumSource(Security.class)
+    void aFrameThatArrivesSlowlyIsReportedToItsSender(Security security) throws IOException {
+        try (Cluster cluster = new Cluster(List.of(A, B), security)) {
             NettyTransport b = cluster.startAlone(B, options -> options);
-            try (FakePeer a = FakePeer.connected(cluster.address(B), "a", "b")) {
+            try (FakePeer a = FakePeer.connected(cluster.address(B), "a", "b", security)) {
                 assertThat(b.congestionNanos(A, Long.MAX_VALUE)).isZero();
-                a.raw(FakePeer.prefix(1 << 20, 0));
+                // This frame fits into one TLS record.
+                a.hold().frame("g", Bytes.wrap(new byte[6_000]));
 
                 Await.sure("b sees the congestion", () -> {
-                    sendOneByte(a);
+                    a.release(1);
                     return b.congestionNanos(A, Long.MAX_VALUE) > 0;
                 });
 
-                ReceivedFrame report = nextWithPayload(a);
+                ReceivedFrame report = a.nextFrame();
                 assertThat(report.group()).isEmpty();
                 assertThat(report.payload().toArray()).hasSize(17).startsWith(1);
             }
@@ -100,11 +104,12 @@ class CongestionTest {
         }
     }
 
-    @Test
-    void theAnswerToAReportWaitsBehindTheQueuedFrames() throws IOException {
-        try (Cluster cluster = new Cluster(List.of(A, B))) {
+    @ParameterizedTest
+    @EnumSource(Security.class)
+    void theAnswerToAReportWaitsBehindTheQueuedFrames(Security security) throws IOException {
+        try (Cluster cluster = new Cluster(List.of(A, B), security)) {
             NettyTransport b = cluster.startAlone(B, options -> options);
-            try (FakePeer a = FakePeer.connected(cluster.address(B), "a", "b")) {
+            try (FakePeer a = FakePeer.connected(cluster.address(B), "a", "b", security)) {
                 Await.sure("a is connected", () -> b.isConnected(A));
                 for (int i = 0; i < 12; i++) {
                     b.send("g", A, Frame.of(Bytes.wrap(new byte[1 << 20])));
@@ -118,9 +123,9 @@ class CongestionTest {
 
                 Await.sure("b learns of the congestion", () -> b.congestionNanos(A, Long.MAX_VALUE) > 0);
                 for (int i = 0; i < 12; i++) {
-                    assertThat(nextWithPayload(a).group()).contains("g");
+                    assertThat(a.nextFrame().group()).contains("g");
                 }
-                assertThat(nextWithPayload(a).payload().toArray())
+                assertThat(a.nextFrame().payload().toArray())
                         .hasSize(17)
                         .startsWith(0)
                         .endsWith(42);
@@ -133,19 +138,6 @@ class CongestionTest {
         for (int passed = 0; passed < millis; passed += 10) {
             now += 10 * MILLI;
             receiver.onRead(true);
-        }
-    }
-
-    private static ReceivedFrame nextWithPayload(FakePeer peer) throws IOException {
-        ReceivedFrame frame = peer.nextFrame();
-        return frame.payload().length() > 0 ? frame : nextWithPayload(peer);
-    }
-
-    private static void sendOneByte(FakePeer peer) {
-        try {
-            peer.raw((byte) 0);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -335,39 +335,6 @@ class ReconnectTest {
         Await.sure("onDisconnect again", () -> recorder.disconnects.equals(List.of(A, A)));
     }
 
-    @Test
-    void aPeerThatSendsNothingIsDisconnected() throws IOException {
-        NettyTransport b = cluster.startAlone(
-                B,
-                options -> quick(options).toBuilder()
-                        .idleTimeout(Duration.ofMillis(40))
-                        .build());
-        try (LogCapture log = new LogCapture();
-                FakePeer a = FakePeer.connected(b.localAddress(), "a", "b")) {
-            a.awaitClosed();
-            Await.sure("one line", () -> log.warnings("b").size() == 1);
-            assertThat(log.warnings("b").get(0)).contains("no data received for 40 ms");
-        }
-    }
-
-    @Test
-    @Tag("process")
-    void anIdlePeerSendsHeartbeats() throws IOException {
-        NettyTransport b = cluster.startAlone(
-                B,
-                options -> quick(options).toBuilder()
-                        .idleTimeout(Duration.ofSeconds(4))
-                        .build());
-        try (FakePeer a = FakePeer.connected(b.localAddress(), "a", "b")) {
-            for (int i = 0; i < 6; i++) {
-                assertThat(a.nextFrame().group()).isEmpty();
-                a.heartbeat();
-            }
-            assertThat(b.isConnected(A)).isTrue();
-            assertThat(b.stats().framesReceived()).isZero();
-        }
-    }
-
     private static NettyOptions quick(NettyOptions options) {
         return options.toBuilder()
                 .reconnect(Duration.ofMillis(1), Duration.ofMillis(20))

@@ -18,6 +18,7 @@ import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import io.consenso.transport.netty.NoLeaks;
 import io.consenso.transport.netty.Recorder;
+import io.consenso.transport.netty.Security;
 import io.consenso.transport.netty.internal.wire.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -38,9 +39,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests what clients can take of the memory and the time of a member. */
 @ExtendWith(NoLeaks.class)
+@ParameterizedClass
+@EnumSource(Security.class)
 class ClientFlowTest {
     private static final PeerId A = PeerId.of("a");
     private static final PeerId B = PeerId.of("b");
@@ -49,12 +54,16 @@ class ClientFlowTest {
     private static final int MIB = 1 << 20;
 
     private final MemoryBudget budget = MemoryBudget.of(20 * MIB);
-    private final Cluster cluster = new Cluster(List.of(A, B));
+    private final Security security;
+    private final Cluster cluster;
     private final Recorder recorder = new Recorder();
     private final List<AutoCloseable> open = new ArrayList<>();
     private NettyTransport member;
 
-    ClientFlowTest() throws IOException {}
+    ClientFlowTest(Security security) throws IOException {
+        this.security = security;
+        cluster = new Cluster(List.of(A, B), security);
+    }
 
     @AfterEach
     void close() throws Exception {
@@ -78,16 +87,16 @@ class ClientFlowTest {
 
     private FakePeer client() throws IOException {
         int before = recorder.connects.size();
-        FakePeer client = FakePeer.client(member.localAddress());
+        FakePeer client = FakePeer.client(member.localAddress(), security);
         open.add(client);
         Await.sure("connected", () -> recorder.connects.size() > before);
         return client;
     }
 
     private NettyTransport realClient(Duration idleTimeout) throws IOException {
-        NettyTransport client = NettyTransport.bind(NettyOptions.client(List.of(member.address()))
+        NettyTransport client = NettyTransport.bind(security.apply(NettyOptions.client(List.of(member.address()))
                 .idleTimeout(idleTimeout)
-                .build());
+                .build()));
         open.add(client);
         Await.sure("connected", () -> client.isConnected(addressOf(client)));
         return client;
@@ -119,7 +128,7 @@ class ClientFlowTest {
         for (int i = 0; i < 12; i++) {
             client().raw(FakePeer.prefix(30 * MIB, 0)).raw(new byte[100]);
         }
-        FakePeer peer = FakePeer.connected(member.localAddress(), "a", "b");
+        FakePeer peer = FakePeer.connected(member.localAddress(), "a", "b", security);
         open.add(peer);
         peer.raw(FakePeer.prefix(30 * MIB, 0)).raw(new byte[100]);
         Await.sure("it is counted", () -> budget.usedBytes(Use.MEMBER_INPUT) > 0);
@@ -176,6 +185,36 @@ class ClientFlowTest {
             return !recorder.frames.isEmpty();
         });
         slow.awaitClosed();
+    }
+
+    /** The rest of the frame is one TLS record, which takes more than 20 idle timeouts. */
+    @Test
+    @Tag("long")
+    void aClientThatSendsSlowlyStaysWhileMemoryIsFree() throws IOException {
+        start(Duration.ofMillis(400));
+        byte[] frame = FakePeer.frameBytes(GROUP, zeros(15 * KIB));
+        FakePeer slow = client().raw(Arrays.copyOf(frame, 5 * KIB));
+        slow.hold().raw(Arrays.copyOfRange(frame, 5 * KIB, frame.length));
+        for (int i = 0; i < 500; i++) {
+            slow.release(1);
+            LockSupport.parkNanos(20_000_000);
+        }
+        slow.release(frame.length);
+        recorder.awaitFrame(zeros(15 * KIB));
+    }
+
+    @Test
+    @Tag("process")
+    void aPausedClientWithTheDefaultTimeoutKeepsAMemberWithALongerOne() throws IOException {
+        start(Duration.ofHours(1));
+        MemoryBudget.Account others = budget.open(Use.CLIENT_INPUT);
+        others.acquire(2 * MIB);
+        NettyTransport client = realClient(Duration.ofMillis(1_500));
+        client.send(GROUP, addressOf(client), Frame.of(zeros(3 * MIB)));
+        Await.sure("it waits", () -> budget.refusals(Use.CLIENT_INPUT) > 0);
+        Await.holds(Duration.ofMillis(2_500), () -> client.isConnected(addressOf(client)));
+        others.close();
+        recorder.awaitFrame(zeros(3 * MIB));
     }
 
     private static void sendByte(FakePeer slow) {
@@ -256,7 +295,7 @@ class ClientFlowTest {
         requireServed(client, "end");
         member.send("g", recorder.connects.get(0), Frame.of());
         int answers = 0;
-        while (client.nextFrame().group().isEmpty()) {
+        while (client.nextRecord().group().isEmpty()) {
             answers++;
         }
         assertThat(answers).isBetween(1, 2_000);
@@ -291,7 +330,7 @@ class ClientFlowTest {
     @Test
     void theFrameOfAMemberOvertakesAFloodOfClients() throws IOException {
         start();
-        FakePeer peer = FakePeer.connected(member.localAddress(), "a", "b");
+        FakePeer peer = FakePeer.connected(member.localAddress(), "a", "b", security);
         open.add(peer);
         Await.sure("connected", () -> member.isConnected(A));
         AtomicBoolean isSent = new AtomicBoolean();
@@ -320,7 +359,7 @@ class ClientFlowTest {
     @Test
     void framesForAMemberStayWithinTheBudgetOfTheNode() throws IOException {
         member = cluster.startAlone(B, options -> options);
-        open.add(FakePeer.connected(member.localAddress(), "a", "b"));
+        open.add(FakePeer.connected(member.localAddress(), "a", "b", security));
         Await.sure("connected", () -> member.isConnected(A));
         member.limit(budget, 100);
         while (member.framesDropped() == 0) {

@@ -43,9 +43,9 @@ class HeartbeatTest {
         NoMemory noMemory = new NoMemory();
         channel.config().setAllocator(noMemory);
         startHeartbeat();
-        for (int second = 1; second <= 5; second++) {
+        for (int tick = 1; tick <= 5; tick++) {
             assertThat(silences).hasValue(0);
-            passOneSecond();
+            passOneTick();
         }
         assertThat(noMemory.requests).isEqualTo(4);
         assertThat(silences).hasValue(1);
@@ -59,18 +59,18 @@ class HeartbeatTest {
         channel.isOutOfMemory = false;
         channel.runPendingTasks();
         assertThat(channel.outboundMessages()).isEmpty();
-        passOneSecond();
+        passOneTick();
         assertThat(outbox.hasWritten()).isTrue();
         channel.releaseOutbound();
     }
 
     private void startHeartbeat() {
         channel.freezeTime();
-        new Heartbeat(channel, outbox, Duration.ofSeconds(4), () -> {}, silences::incrementAndGet);
+        new Heartbeat(channel, outbox, Duration.ofSeconds(1), () -> {}, silences::incrementAndGet);
     }
 
-    private void passOneSecond() {
-        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+    private void passOneTick() {
+        channel.advanceTimeBy(250, TimeUnit.MILLISECONDS);
         channel.runScheduledPendingTasks();
         channel.runPendingTasks();
     }
