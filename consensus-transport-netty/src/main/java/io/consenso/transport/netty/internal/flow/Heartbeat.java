@@ -15,7 +15,7 @@ import java.util.List;
  * retransmit for many minutes, and would resume late once the network works again. Must run on the event loop.
  *
  * <p>Neither side knows the idle timeout of the other. So a side pings a silent peer before it gives up. Builds up to
- * 0.6 answer pings but do not send them for this purpose, so {@code Connection} also answers their heartbeats.
+ * 0.6 do not do that, so {@code Connection} also answers their heartbeats.
  */
 public final class Heartbeat {
     /** The ticks in one idle timeout. */
