@@ -85,6 +85,8 @@ final class Calls {
         /** Requests with higher ids were sent after the last copy of this one. */
         private long sentAtId;
 
+        private long sentAtNanos;
+
         /** The id of the last question about that copy. */
         private OptionalLong question = OptionalLong.empty();
 
@@ -129,8 +131,14 @@ final class Calls {
             return window != null && sentTo.isEmpty();
         }
 
-        boolean isShed(int behind, long nowNanos) {
-            return window != null && isHeld() && isLinkBusy() && window.sheds(behind, deadlineNanos - nowNanos);
+        boolean isShed(long nowNanos) {
+            return window != null && isHeld() && isLinkBusy() && window.shedder.refuses(deadlineNanos - timeoutNanos, deadlineNanos, 1, nowNanos);
+        }
+
+        void noteServed(long nowNanos) {
+            if (window != null && !isHeld()) {
+                window.shedder.served(deadlineNanos - timeoutNanos, deadlineNanos, nowNanos - sentAtNanos, nowNanos);
+            }
         }
 
         boolean isLinkBusy() {
@@ -200,7 +208,10 @@ final class Calls {
             Call call = new Call(request, target, caller, timeoutNanos, startNanos);
             register(call);
             route(call, held > 0, nowNanos);
-            held += call.isHeld() ? 1 : 0;
+            if (call.window != null && call.isHeld()) {
+                held++;
+                call.window.shedder.arrived(1);
+            }
         }
     }
 
@@ -214,13 +225,12 @@ final class Calls {
     /** Fails the requests that are past their deadlines. Sends the others, or asks about them, if that is due. */
     void run(long nowNanos) {
         Map<PeerId, List<Call>> doubtful = new TreeMap<>();
-        int behind = held;
         held = 0;
         for (Call call : List.copyOf(open.values())) {
-            behind -= call.isHeld() ? 1 : 0;
             if (call.caller.hasLeft()) {
                 open.remove(call.request.getId());
-            } else if (call.isLate(nowNanos) || call.isShed(behind, nowNanos)) {
+            } else if (call.isLate(nowNanos) || call.isShed(nowNanos)) {
+                call.noteServed(nowNanos);
                 giveUp(call, lateness(call));
             } else if (route(call, false, nowNanos) && call.backoff.tryNow(nowNanos)) {
                 if (call.isDeclined) {
@@ -291,6 +301,7 @@ final class Calls {
 
     private void send(Call call, long nowNanos) {
         call.sentAtId = routes.nextId();
+        call.sentAtNanos = nowNanos;
         if (call.window != null) {
             call.window.sent(call.sentAtId, call.timeoutNanos, nowNanos);
         }
@@ -386,6 +397,7 @@ final class Calls {
             return;
         }
         PeerId member = routes.nameOf(from);
+        call.noteServed(nowNanos);
         open.remove(reply.getId());
         if (reply.hasLocation()) {
             // A new id, because the replica gives the same answer to each repetition of the old one.

@@ -59,6 +59,7 @@ final class Commands {
     private boolean hasAskedToOpen;
     private boolean isClosing;
     private long openId;
+    private long askedAtNanos = Long.MAX_VALUE;
     private long usedAtNanos;
     private int attempt;
     private volatile long index;
@@ -179,10 +180,6 @@ final class Commands {
     }
 
     private void add(Pending command, long nowNanos) {
-        if (isOpen && unsent.refuses(command, nowNanos)) {
-            command.fail(unsent.refusal(nowNanos));
-            return;
-        }
         // The outcome of a command in an expired session would be unknown.
         if (isIdle() && (!isOpen || (nowNanos - usedAtNanos) / 1_000_000 > open.getTtlMillis() / 2)) {
             reopen();
@@ -194,6 +191,7 @@ final class Commands {
     private void reopen() {
         isOpen = false;
         openId = routes.nextId();
+        askedAtNanos = Long.MAX_VALUE;
         opening.reset();
         versions.reset();
     }
@@ -215,6 +213,7 @@ final class Commands {
             inquire(nowNanos);
         } else if (opening.tryNow(nowNanos)) {
             hasAskedToOpen = true;
+            askedAtNanos = Math.min(askedAtNanos, nowNanos);
             routes.send(leader.get(), ClientRequest.newBuilder().setId(openId).setOpen(open));
             routes.search(nowNanos);
         }
@@ -383,6 +382,7 @@ final class Commands {
                 sent.get(sequence).refusal = null;
             }
         }
+        unsent.setRoundTrip(nowNanos - Math.min(askedAtNanos, nowNanos));
         unsent.setTimes(opened.getApplyNanos(), opened.getCommitNanos());
         unsent.setCostHidden(opened.getExecutesFirst());
         session = opened;

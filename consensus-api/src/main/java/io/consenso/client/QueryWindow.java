@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
+import io.consenso.internal.flow.Shedder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
@@ -19,6 +20,9 @@ final class QueryWindow {
     private static final int SHORT_BYTES_MAX = 1 << 10;
     private static final int SENT_MAX = 4_096;
     private static final long UNLIMITED = Long.MAX_VALUE;
+
+    /** Judges the queries that wait for a place. */
+    final Shedder shedder = new Shedder();
 
     private final ArrayDeque<Sent> sent = new ArrayDeque<>(2);
     private long limit = UNLIMITED;
@@ -85,11 +89,6 @@ final class QueryWindow {
 
     boolean isFull() {
         return sent.size() >= limit;
-    }
-
-    /** Returns whether a held query should fail for those behind it. In a burst that fits, it has two windows of time. */
-    boolean sheds(int behind, long leftNanos) {
-        return behind > limit && leftNanos < targetNanos() * 3 / 2;
     }
 
     /** Returns whether the link has delivered answers at its limit since this time. A silent link has not. */

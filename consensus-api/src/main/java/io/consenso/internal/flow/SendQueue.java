@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class SendQueue<T extends SendQueue.Item> {
     private final long timeoutNanos;
     private final SendWindow window;
-    private final LoadShedder shedder;
+    private final Shedder shedder = new Shedder();
     private final ArrayDeque<T> ordinary = new ArrayDeque<>(2);
 
     /** These go first, need no place in the window, and are not shed. */
@@ -26,9 +26,11 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long commands;
     private long bytes;
     private long lastDeadlineNanos;
-    private long arrivedAtNanos;
     private long renewsUntilNanos = Long.MIN_VALUE;
     private boolean hasRenewal;
+
+    /** The most commands that were unanswered since this sender last had no backlog, or refused a command. */
+    private long peakCommands;
 
     /** Whether the last batch has left commands behind, or had no room. */
     private boolean isBacklogged;
@@ -37,7 +39,9 @@ public final class SendQueue<T extends SendQueue.Item> {
     private long byteRoom;
     private long batchCommands;
     private long batchBytes;
+    private long batchArrivedNanos;
     private long batchDeadlineNanos;
+    private boolean isBatchUrgent;
     private volatile @Nullable Shed lastShed;
 
     /** One command, or several that share a deadline. */
@@ -49,6 +53,11 @@ public final class SendQueue<T extends SendQueue.Item> {
         int bytes();
 
         long deadlineNanos();
+
+        /** Returns when it has joined a queue whose sender has this timeout. */
+        default long arrivedNanos(long timeoutNanos) {
+            return deadlineNanos() - timeoutNanos;
+        }
 
         /** Returns whether it passes the others if they must wait. */
         default boolean isRenewal() {
@@ -63,8 +72,7 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     public SendQueue(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
-        window = new SendWindow(timeoutNanos);
-        shedder = new LoadShedder(timeoutNanos);
+        window = new SendWindow(timeoutNanos, shedder);
     }
 
     /** Sets how long the state machine needs for one command, and the group for a commit. */
@@ -77,16 +85,15 @@ public final class SendQueue<T extends SendQueue.Item> {
         window.setCostHidden(isHidden);
     }
 
-    /** Notes the arrival of an item, and returns whether it would miss its deadline behind the waiting ones. */
-    public boolean refuses(T item, long nowNanos) {
-        if (item.commands() > 0 && !item.isRenewal()) {
-            arrivedAtNanos = nowNanos;
-            window.setTimeLeft(item.deadlineNanos() - nowNanos);
-        }
-        return !item.isRenewal() && shedder.refusesBehind(commands, bytes, item.deadlineNanos() - nowNanos);
+    /** Sets the round trip of a remote client to its leader. Quicker answers correct it. */
+    public void setRoundTrip(long nanos) {
+        window.setRoundTrip(nanos);
     }
 
     public void add(T item) {
+        boolean isCalm = commands == 0 && window.workNanosWith(0) < timeoutNanos / 20.0;
+        peakCommands = Math.max(isCalm ? 0 : peakCommands, window.commands() + commands + item.commands());
+        shedder.arrived(item.commands());
         ordinary.add(item);
         count(item, 1);
         hasRenewal |= item.isRenewal();
@@ -110,13 +117,19 @@ public final class SendQueue<T extends SendQueue.Item> {
                         < timeoutNanos / 8.0;
     }
 
-    /** Returns whether commands were shed lately, or the last one will probably miss its deadline. */
+    /** Returns whether commands were shed lately, or have waited long and are more work than fits into their time. */
     public boolean isOverloaded(long nowNanos) {
-        return shedding(nowNanos).isPresent()
-                || (shedder.isSaturated() && window.workNanosWith(commands) > (double) (lastDeadlineNanos - nowNanos));
+        T first = ordinary.peek();
+        boolean isOld = first != null && nowNanos - first.arrivedNanos(timeoutNanos) > timeoutNanos / 10;
+        return shedding(nowNanos).isPresent() || (isOld && !fits(nowNanos));
     }
 
-    /** Keeps the window from growing for an aging burst during the next timeout, because renewals would wait for it. */
+    private boolean fits(long nowNanos) {
+        // The oldest batch is probably applied in part.
+        return window.workNanosWith(commands) < (double) (lastDeadlineNanos - nowNanos + window.ageNanos(nowNanos));
+    }
+
+    /** Keeps the window from growing for a burst during the next timeout, because renewals would wait for it. */
     public void noteRenewal(long nowNanos) {
         renewsUntilNanos = nowNanos + timeoutNanos;
     }
@@ -159,13 +172,8 @@ public final class SendQueue<T extends SendQueue.Item> {
         if (isEmpty()) {
             return false;
         }
-        commandRoom = window.commandRoom(extraNanos(nowNanos), nowNanos);
-        // Even if none seems to fit, one at a time wastes little, and shows if they are cheaper than the earlier ones.
-        while (hasLoadEnded(nowNanos)
-                && commandRoom > (window.isEmpty() ? 1 : 0)
-                && shedder.refusesBehind(window.commands() + commandRoom, bytes, lastDeadlineNanos - nowNanos)) {
-            commandRoom /= 2;
-        }
+        window.setTimeLeft(firstDeadline(lastDeadlineNanos) - nowNanos);
+        commandRoom = window.commandRoom(burstCommands(nowNanos), nowNanos);
         byteRoom = Math.max(1, window.byteRoom());
         isBacklogged |= commandRoom == 0;
         if (isBacklogged) {
@@ -174,29 +182,10 @@ public final class SendQueue<T extends SendQueue.Item> {
         return next() != null;
     }
 
-    private boolean hasLoadEnded(long nowNanos) {
-        return nowNanos - arrivedAtNanos > timeoutNanos / 4;
-    }
-
-    /** A burst that can still succeed gets a larger window as it ages, so that later bursts of others do not displace it. */
-    private long extraNanos(long nowNanos) {
-        long leftNanos = lastDeadlineNanos - nowNanos;
-        long ageNanos = Math.max(0, timeoutNanos - leftNanos);
-        if (Math.min(ageNanos, nowNanos - arrivedAtNanos) < timeoutNanos / 8
-                || nowNanos < renewsUntilNanos
-                || shedding(nowNanos).isPresent()) {
-            // A steady load is no burst, even if it has a gap, or its commands have aged in their clients.
-            return 0;
-        }
-        // The oldest batch is probably applied in part.
-        long doneNanos = Math.min(ageNanos, window.ageNanos(nowNanos));
-        double neededNanos = window.nanosOfOthers()
-                + window.workNanosWith(commands)
-                - Math.min((double) doneNanos, window.workNanosWith(0));
-        // Among many senders, each has gaps, and each would find that its own commands fit.
-        boolean isBurst = !window.isCrowded() || hasLoadEnded(nowNanos);
-        boolean canSucceed = isBurst && !shedder.isShedding() && neededNanos < (double) leftNanos;
-        return canSucceed ? ageNanos + doneNanos : 0;
+    /** Returns the window for a backlog that shrinks. It grows as in TCP's slow start. */
+    private long burstCommands(long nowNanos) {
+        boolean mayGrow = nowNanos >= renewsUntilNanos && shedding(nowNanos).isEmpty() && fits(nowNanos);
+        return mayGrow ? 3 * (peakCommands - commands - window.commands()) : 0;
     }
 
     /** Returns the first item if the batch has room for one of its commands. */
@@ -215,8 +204,11 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Moves the first item into the batch. */
     public void take() {
+        boolean isUrgent = hasUrgent();
         T item = remove();
         if (item.commands() > 0) {
+            isBatchUrgent = isUrgent;
+            batchArrivedNanos = item.arrivedNanos(timeoutNanos);
             batchCommands += item.commands();
             batchBytes += item.bytes();
             batchDeadlineNanos = item.deadlineNanos();
@@ -236,10 +228,7 @@ public final class SendQueue<T extends SendQueue.Item> {
     public void endBatch(long end, long nowNanos) {
         isBacklogged = commands > 0;
         if (batchCommands > 0) {
-            window.sent(end, batchCommands, batchBytes, batchDeadlineNanos, nowNanos);
-            if (isBacklogged) {
-                shedder.sent(end, batchDeadlineNanos);
-            }
+            window.sent(end, batchCommands, batchBytes, batchArrivedNanos, batchDeadlineNanos, isBatchUrgent, nowNanos);
         }
         batchCommands = 0;
         batchBytes = 0;
@@ -247,64 +236,55 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Reports that the group has completed the batches up to this position, whether in time or not. */
     public void answered(long end, long nowNanos) {
-        boolean isLateAgain = window.answered(end, nowNanos);
-        shedder.answered(end, window.last(), nowNanos);
-        if (isLateAgain && commands > 0) {
-            shedder.begin(window.last());
-        }
+        window.answered(end, nowNanos);
     }
 
     /** Reports that the leader has refused the batches up to this position. */
     public void refused(long end, long nowNanos) {
         window.refused(end, nowNanos);
+        shedder.noteRefusal(timeoutNanos, nowNanos);
     }
 
     /** Reports that the batches up to this position will get no answer. */
     public void forget(long end) {
         window.forget(end);
-        shedder.reset();
     }
 
-    /** Removes the oldest items as far as they are late, or would be because of the load. Returns null if there are none. */
+    /** Removes the oldest items as far as they are late or shed. Returns null if there are none. */
     public @Nullable Refused<T> shed(long nowNanos, boolean hasLeader) {
-        boolean isSaturated = hasLeader && shedder.isSaturated();
-        T item = pollLate(nowNanos, isSaturated);
+        T item = pollLate(nowNanos, hasLeader);
         if (item == null) {
             return null;
         }
         List<T> items = new ArrayList<>();
-        for (; item != null; item = pollLate(nowNanos, isSaturated)) {
+        for (; item != null; item = pollLate(nowNanos, hasLeader)) {
             items.add(item);
         }
-        if (isSaturated) {
+        peakCommands = 0;
+        if (hasLeader && shedder.isShedding(nowNanos)) {
             return new Refused<>(items, Optional.of(refusal(nowNanos)));
         }
+        boolean isFull = window.freeCommands(0, nowNanos) == 0 || shedding(nowNanos).isPresent();
         return new Refused<>(
                 items,
-                hasLeader
-                                && (window.freeCommands(0, nowNanos) == 0
-                                        || shedding(nowNanos).isPresent())
+                hasLeader && isFull
                         ? Optional.of(new ConsensusException.Overloaded(
                                 "the command has waited for earlier ones until its deadline"))
                         : Optional.empty());
     }
 
-    private @Nullable T pollLate(long nowNanos, boolean isSaturated) {
-        if (isSaturated) {
+    private @Nullable T pollLate(long nowNanos, boolean hasLeader) {
+        if (isBacklogged || shedder.isShedding(nowNanos)) {
             promoteRenewals();
         }
         if (isFirstExpired(urgent, nowNanos)) {
             return removeFrom(urgent);
         }
         T first = ordinary.peek();
-        boolean isRefused = isSaturated
+        boolean isRefused = hasLeader
                 && first != null
-                && shedder.refusesFirst(
-                        first.deadlineNanos() - nowNanos,
-                        lastDeadlineNanos - nowNanos,
-                        commands,
-                        bytes,
-                        hasLoadEnded(nowNanos));
+                && first.commands() > 0
+                && shedder.refuses(first.arrivedNanos(timeoutNanos), first.deadlineNanos(), first.commands(), nowNanos);
         return isRefused || isFirstExpired(ordinary, nowNanos) ? removeFrom(ordinary) : null;
     }
 
@@ -364,7 +344,6 @@ public final class SendQueue<T extends SendQueue.Item> {
         bytes += sign * item.bytes();
         if (commands == 0) {
             isBacklogged = false;
-            shedder.reset();
         }
     }
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * request timeout. Three limits apply together. Not thread-safe.
  *
  * <ul>
- *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits if it would idle meanwhile.
+ *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits if it would
+ *       idle meanwhile. A burst may have more, as far as it can be applied before the oldest deadline.
  *   <li>Links and disks must be able to carry their bytes, as {@link ByteLimit} estimates.
  *   <li>Their number grows by a factor with each answer, because the next commands may cost more than the last ones.
  * </ul>
@@ -26,6 +27,7 @@ final class SendWindow {
     private static final int BATCHES_MAX = 4_096;
 
     private final long timeoutNanos;
+    private final Shedder shedder;
     private final ByteLimit byteLimit;
     private final ArrayDeque<Batch> batches = new ArrayDeque<>(2);
 
@@ -38,7 +40,8 @@ final class SendWindow {
     private long activeAtNanos;
     private long busySinceNanos;
     private long overloadedUntilNanos = Long.MIN_VALUE;
-    private long backlogNanos;
+    private long leftNanos;
+    private long roundTripNanos;
     private long applyNanos;
     private long commitNanos;
     private boolean isCostHidden;
@@ -51,12 +54,6 @@ final class SendWindow {
      * @param spanNanos also includes the time that the group had already spent on the earlier ones of these commands
      */
     record Sample(long commands, long bytes, long nanos, long spanNanos) {
-        /** Returns how long more would take. Either their number or their length may be the limit, so it is the lower time. */
-        long nanosFor(long moreCommands, long moreBytes) {
-            return (long) ((double) spanNanos
-                    * Math.min((double) moreCommands / (double) commands, (moreBytes + 1.0) / (bytes + 1.0)));
-        }
-
         /** Returns how much the group completes in this time, if it has completed this amount during the sample. */
         long scale(long amount, long timeNanos) {
             return (long) ((double) amount * Math.min(GROWTH_MAX, (double) timeNanos / (double) spanNanos));
@@ -68,14 +65,16 @@ final class SendWindow {
             long end,
             long sentAtNanos,
             long busySinceNanos,
+            long arrivedNanos,
             long deadlineNanos,
             long sentCommands,
             long sentBytes,
             long commands,
             long bytes,
-            boolean followsSlowAnswer) {}
+            boolean isUrgent) {}
 
-    SendWindow(long timeoutNanos) {
+    SendWindow(long timeoutNanos, Shedder shedder) {
+        this.shedder = shedder;
         this.timeoutNanos = timeoutNanos;
         byteLimit = new ByteLimit(timeoutNanos);
         setTimeLeft(timeoutNanos);
@@ -83,24 +82,29 @@ final class SendWindow {
 
     void setTimes(long newApplyNanos, long newCommitNanos) {
         applyNanos = newApplyNanos;
-        commitNanos = newCommitNanos;
+        // For a distant client, the way to the leader counts like a slow commit.
+        commitNanos = Math.max(newCommitNanos, roundTripNanos / 2);
         if (sentCommands == 0) {
             byteLimit.expect(2 * commitNanos);
         }
     }
 
-    /** Sets how much time the newest command has. A remote client may have a much shorter timeout than its leader. */
+    void setRoundTrip(long nanos) {
+        roundTripNanos = nanos;
+    }
+
+    /** Sets how much time the waiting commands have. The window shrinks with it, so that few are under way when it ends. */
     void setTimeLeft(long nanos) {
-        backlogNanos = Math.min(timeoutNanos / 20, Math.max(0, nanos) / 5);
+        leftNanos = Math.max(0, nanos);
     }
 
     /** Returns about how long the last answer has waited for the work of other senders. */
-    double nanosOfOthers() {
+    private double nanosOfOthers() {
         return Math.max(0, (double) (last.nanos() - 2 * commitNanos) - (double) last.commands() * (double) applyNanos);
     }
 
     /** Returns whether the windows of other senders add up to a large part of the timeout. */
-    boolean isCrowded() {
+    private boolean isCrowded() {
         return nanosOfOthers() > timeoutNanos / 5.0;
     }
 
@@ -117,22 +121,24 @@ final class SendWindow {
      * Returns how many commands the next batch may have. It gets half of the window, so that one batch is applied while the
      * other one is replicated.
      *
-     * @param extraNanos how much more work than usual may wait for the state machine
+     * @param burstCommands how many commands of a burst may wait for the state machine
      */
-    long commandRoom(long extraNanos, long nowNanos) {
+    long commandRoom(long burstCommands, long nowNanos) {
         if (batches.isEmpty() && nowNanos >= overloadedUntilNanos && nowNanos - activeAtNanos > timeoutNanos / 10) {
             // After a pause, the application may do something else.
             commandsMax = FIRST_COMMANDS;
             byteLimit.paused();
         }
-        long free = freeCommands(extraNanos, nowNanos);
+        long free = freeCommands(burstCommands, nowNanos);
         return free == 0 && mustProbe(nowNanos) ? 1 : free;
     }
 
-    long freeCommands(long extraNanos, long nowNanos) {
+    long freeCommands(long burstCommands, long nowNanos) {
+        long backlogNanos = Math.min(timeoutNanos / 20, leftNanos / 4);
         // The state machine needs work for the time of the commits, unless other senders bring it.
         long workNanos = backlogNanos / (isCrowded() ? 2 : 1) + Math.max(0, 3 * commitNanos - (long) nanosOfOthers());
-        long applicable = 1 + (workNanos + extraNanos) / Math.max(1, applyNanos);
+        long inTime = (leftNanos - (long) nanosOfOthers()) / Math.max(1, applyNanos);
+        long applicable = Math.max(1 + workNanos / Math.max(1, applyNanos), Math.min(burstCommands, inTime));
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
         long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);
         boolean isClogged = byteLimit.isClogged(sentBytes - answeredBytes, ageNanos(nowNanos), isCostHidden);
@@ -171,7 +177,7 @@ final class SendWindow {
         return nowNanos - batches.getLast().deadlineNanos() >= 0 && nowNanos - activeAtNanos >= timeoutNanos / 4;
     }
 
-    void sent(long end, long commands, long bytes, long deadlineNanos, long nowNanos) {
+    void sent(long end, long commands, long bytes, long arrivedNanos, long deadlineNanos, boolean isUrgent, long nowNanos) {
         busySinceNanos = isEmpty() ? nowNanos : busySinceNanos;
         sentCommands += commands;
         sentBytes += bytes;
@@ -184,12 +190,13 @@ final class SendWindow {
                 end,
                 nowNanos,
                 busySinceNanos,
+                arrivedNanos,
                 deadlineNanos,
                 sentCommands,
                 sentBytes,
                 commands(),
                 sentBytes - answeredBytes,
-                last.nanos() > timeoutNanos / 5));
+                isUrgent));
     }
 
     /** Frees the places of the batches up to this position. Returns the last of them. */
@@ -215,14 +222,15 @@ final class SendWindow {
         byteLimit.halve();
     }
 
-    /** Returns whether the batch is late, and was sent after a slow answer. A single stall does not cause that. */
-    boolean answered(long end, long nowNanos) {
+    void answered(long end, long nowNanos) {
         Batch batch = remove(end);
         if (batch == null) {
-            return false;
+            return;
         }
-        boolean isLate = nowNanos - batch.deadlineNanos() > 0;
-        if (isLate) {
+        if (!batch.isUrgent()) {
+            shedder.served(batch.arrivedNanos(), batch.deadlineNanos(), nowNanos - batch.sentAtNanos(), nowNanos);
+        }
+        if (nowNanos - batch.deadlineNanos() > 0) {
             noteOverload(nowNanos);
         }
         activeAtNanos = nowNanos;
@@ -231,11 +239,11 @@ final class SendWindow {
                 batch.bytes(),
                 Math.max(1, nowNanos - batch.sentAtNanos()),
                 Math.max(1, nowNanos - batch.busySinceNanos()));
+        roundTripNanos = Math.min(roundTripNanos, last.nanos());
         busySinceNanos = nowNanos;
         boolean isOverloaded = nowNanos < overloadedUntilNanos;
         resizeCommands(isOverloaded);
         byteLimit.answered(last, isOverloaded, isCostHidden, nowNanos);
-        return isLate && batch.followsSlowAnswer();
     }
 
     private void resizeCommands(boolean isOverloaded) {
@@ -249,10 +257,6 @@ final class SendWindow {
         } else {
             commandsMax = Math.max(FIRST_COMMANDS, Math.max(GROWTH_MAX * last.commands(), commandsMax / 2));
         }
-    }
-
-    Sample last() {
-        return last;
     }
 
     Capacity capacity() {

@@ -33,15 +33,20 @@ final class QueryOrder<T> {
     }
 
     void add(T query) {
-        (readOf.apply(query).isUrgent() ? urgent : others).add(query);
+        if (readOf.apply(query).isUrgent()) {
+            urgent.add(query);
+        } else {
+            others.add(query);
+            shedder.arrived();
+        }
     }
 
     int size() {
         return others.size() + urgent.size();
     }
 
-    boolean isShedding(Read read) {
-        return shedder.isShedding(read);
+    boolean isShedding(Read read, long nowNanos) {
+        return shedder.sheds(read, nowNanos);
     }
 
     boolean isEmpty() {
@@ -80,7 +85,7 @@ final class QueryOrder<T> {
     /** Removes and returns the queries that are cancelled or past their deadline. */
     List<T> takeLate(long nowNanos) {
         List<T> over = take(query -> readOf.apply(query).isOver(nowNanos));
-        over.forEach(query -> shedder.noteRemoved(readOf.apply(query), others.size(), nowNanos));
+        over.forEach(query -> shedder.noteRemoved(readOf.apply(query), nowNanos));
         return over;
     }
 

@@ -60,7 +60,7 @@ final class QuerySlices {
         spentNanos += nowNanos - startNanos;
         endedNanos = nowNanos;
         runs++;
-        if (spentNanos >= lengthNanos && isTightBurst(read, read.leftNanos(nowNanos))) {
+        if (spentNanos >= lengthNanos && isTightBurst(read, nowNanos)) {
             isExtended = true;
             lengthNanos = spentNanos + SLICE_NANOS;
             unanswered = requests.reads().count();
@@ -69,11 +69,12 @@ final class QuerySlices {
     }
 
     /** Returns whether the backlog shrinks, and needs about the time that it has left. It then runs to its end. */
-    private boolean isTightBurst(Read read, long leftNanos) {
+    private boolean isTightBurst(Read read, long nowNanos) {
+        long leftNanos = read.leftNanos(nowNanos);
         double neededNanos = (double) spentNanos / runs * waiting.size();
         return requests.turns() == null
                 && !waiting.isEmpty()
-                && !waiting.isShedding(read)
+                && !waiting.isShedding(read, nowNanos)
                 && requests.reads().count() < unanswered
                 && (isExtended || neededNanos + 2 * pauseNanos > 0.5 * leftNanos)
                 && neededNanos < 1.25 * leftNanos;

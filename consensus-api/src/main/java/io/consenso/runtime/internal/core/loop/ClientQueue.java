@@ -44,11 +44,16 @@ final class ClientQueue {
     private boolean hasWaitingRenewal;
 
     /** @param block the part of the client's block that waits here */
-    private record Waiting(ClientBlock origin, CommandBlock block, int commands, long deadlineNanos, Runnable release)
+    private record Waiting(ClientBlock origin, CommandBlock block, int commands, long sinceNanos, long deadlineNanos, Runnable release)
             implements SendQueue.Item {
         @Override
         public int bytes() {
             return block.size();
+        }
+
+        @Override
+        public long arrivedNanos(long timeoutNanos) {
+            return sinceNanos;
         }
 
         long end() {
@@ -70,16 +75,14 @@ final class ClientQueue {
         RefusalFence fence = origin.fence();
         int commands = (int) (block.end() - block.first());
         long deadline = fence != null && commands > 0 ? origin.deadlineNanos() : nowNanos + NO_TIMEOUT_NANOS;
-        Waiting waiting = new Waiting(origin, block, commands, deadline, origin.release());
+        Waiting waiting = new Waiting(origin, block, commands, nowNanos, deadline, origin.release());
         if (fence != null && block.floor() < fence.floor()) {
             fence.tell();
         }
         if (origin.sheds()) {
             queue.noteShedding(nowNanos);
         }
-        if (!origin.renewsLease() && queue.refuses(waiting, nowNanos)) {
-            refuse(waiting, Optional.of(queue.refusal(nowNanos)));
-        } else if (block.open().filter(request -> !request.getClose()).isPresent()) {
+        if (block.open().filter(request -> !request.getClose()).isPresent()) {
             queue.addUrgent(waiting);
         } else {
             queue.add(waiting);
@@ -106,7 +109,7 @@ final class ClientQueue {
         }
     }
 
-    /** Refuses the blocks that cannot be answered in time. */
+    /** Refuses the blocks that are late or shed. */
     void shed(long nowNanos) {
         if (hasWaitingRenewal && queue.isOverloaded(nowNanos)) {
             hasWaitingRenewal = false;
@@ -190,11 +193,12 @@ final class ClientQueue {
     private void split(Waiting whole, int commands) throws MalformedFrameException {
         List<CommandBlock> parts = whole.block().splitAfter(commands);
         queue.split(
-                new Waiting(whole.origin(), parts.get(0), commands, whole.deadlineNanos(), () -> {}),
+                new Waiting(whole.origin(), parts.get(0), commands, whole.sinceNanos(), whole.deadlineNanos(), () -> {}),
                 new Waiting(
                         whole.origin(),
                         parts.get(1),
                         whole.commands() - commands,
+ whole.sinceNanos(),
                         whole.deadlineNanos(),
                         whole.release()));
     }

@@ -227,9 +227,6 @@ public final class Proposals {
         }
         Pending pending = new Pending(command, future, deadlineNanos);
         pending.condition = condition;
-        if (waiting.refuses(pending, deadlineNanos - timeoutNanos)) {
-            throw waiting.refusal(deadlineNanos - timeoutNanos);
-        }
         if (!tryAdmit(command) && !(purge(deadlineNanos) && tryAdmit(command)) && !tryReserve(command, future)) {
             throw isFullWith(command)
                     ? new ConsensusException.Overloaded(
@@ -567,7 +564,7 @@ public final class Proposals {
         }
     }
 
-    /** Fails the commands that were never sent, and are late or would be. Returns how many the load has displaced. */
+    /** Fails the commands that were never sent, and are late or shed. Returns how many the load has displaced. */
     int shed(long nowNanos, Optional<PeerId> leader) {
         SendQueue.Refused<Pending> refused = isUsed ? takeRefused(nowNanos, leader.isPresent()) : null;
         if (refused == null) {
