@@ -114,6 +114,7 @@ search autopilot         1 lab/simulate --threads="$(nproc)" --seeds-min=5 --aut
 search autopilot-witness 1 lab/simulate --threads="$(nproc)" --seeds-min=5 --autopilot --witness
 search recipes           1 lab/simulate --threads="$(nproc)" --seeds-min=10 --recipes
 search overload          1 lab/simulate --threads="$(nproc)" --seeds-min=20 --overload
+search healthy-load      1 lab/simulate --threads="$(nproc)" --seeds-min=20 --healthy-load
 search partitions        5 lab/simulate --threads="$(nproc)" --seeds-min=20 --partitions
 search several-faults    3 lab/explore --cases=10 --shares
 search starts            2 lab/explore --cases=1 --script=starts

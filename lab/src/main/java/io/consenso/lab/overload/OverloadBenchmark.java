@@ -33,6 +33,7 @@ public final class OverloadBenchmark implements Callable<Integer> {
         DISK,
         LARGE,
         GROUPS,
+        LASTING,
         BANDWIDTH,
         LATENCY
     }
@@ -46,7 +47,7 @@ public final class OverloadBenchmark implements Callable<Integer> {
     @Option(
             names = "--cases",
             split = ",",
-            description = "Of overload: apply, link, disk, large, groups. Of distance: bandwidth, latency.")
+            description = "Of overload: apply, link, disk, large, groups, lasting. Of distance: bandwidth, latency.")
     private List<Case> cases = List.of();
 
     @Option(names = "--sockets", description = "Uses real time, disks and sockets, behind a throttling proxy.")
@@ -68,7 +69,7 @@ public final class OverloadBenchmark implements Callable<Integer> {
     public Integer call() throws Exception {
         List<Case> all = tool.equals("distance")
                 ? List.of(Case.BANDWIDTH, Case.LATENCY)
-                : List.of(Case.APPLY, Case.LINK, Case.DISK, Case.LARGE, Case.GROUPS);
+                : List.of(Case.APPLY, Case.LINK, Case.DISK, Case.LARGE, Case.GROUPS, Case.LASTING);
         for (Case each : cases.isEmpty() ? all : cases) {
             for (Protocol protocol : Protocol.allNamed(engines)) {
                 switch (each) {
@@ -78,6 +79,7 @@ public final class OverloadBenchmark implements Callable<Integer> {
                     case LARGE -> measure(protocol, 1, Speeds.ofLink(30, 100), bed -> burst(bed, 1, 10, 4_000_000));
                     case GROUPS ->
                         measure(protocol, GROUPS, Speeds.ofLink(30, 100), bed -> burst(bed, GROUPS, 1, 1_000_000));
+                    case LASTING -> lasting(protocol);
                     case BANDWIDTH -> measure(protocol, 1, Speeds.ofLink(roundTripMillis, megabits), this::bandwidth);
                     case LATENCY -> measure(protocol, 1, Speeds.ofLink(roundTripMillis, megabits), this::latency);
                 }
@@ -93,6 +95,17 @@ public final class OverloadBenchmark implements Callable<Integer> {
                 ? new SocketTestbed(engine, groups, speeds)
                 : new SimulatedTestbed(1, engine, 3, groups, speeds)) {
             System.out.printf("%-5s  %s%n", protocol.word(), result.apply(bed));
+        }
+    }
+
+    private void lasting(Protocol protocol) {
+        if (sockets) {
+            System.err.printf(
+                    "%-5s  the case lasting is skipped, because it runs only in virtual time%n", protocol.word());
+            return;
+        }
+        for (LastingOverload load : LastingOverload.values()) {
+            System.out.printf("%-5s  %s%n", protocol.word(), load.measure(protocol.engine(Protocol.ELECTION_TIMEOUT)));
         }
     }
 

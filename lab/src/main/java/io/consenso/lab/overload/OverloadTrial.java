@@ -7,10 +7,8 @@ import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.engine.EngineFactory;
-import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.lab.overload.OpenLoad.Call;
 import io.consenso.lab.overload.Testbed.Speeds;
-import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -21,10 +19,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
@@ -229,18 +225,8 @@ public final class OverloadTrial {
         SimulatedNode node = callers.get(caller);
         return caller < plan.members()
                 ? group.propose(node.peer(), command)
-                : node.call(
-                        () -> clients.computeIfAbsent(node, this::openClient).propose(command));
-    }
-
-    private Client openClient(SimulatedNode node) {
-        Transport toMembers = new ForwardingTransport(node.transport()) {
-            @Override
-            public Set<PeerId> peers() {
-                return new TreeSet<>(group.peers());
-            }
-        };
-        return Client.open(toMembers, group.name(), ClientOptions.defaults(), node.host());
+                : node.call(() -> clients.computeIfAbsent(node, key -> bed.openClient(key, ClientOptions.defaults()))
+                        .propose(command));
     }
 
     private Duration within(Duration time) {

@@ -4,8 +4,12 @@ package io.consenso.lab.overload;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
 import io.consenso.engine.EngineFactory;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.LinkOptions;
@@ -16,6 +20,8 @@ import io.consenso.testkit.simulation.Work;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -31,20 +37,46 @@ final class SimulatedTestbed implements Testbed {
     private long bytesSent;
 
     SimulatedTestbed(long seed, EngineFactory<?> engine, int members, int groupCount, Speeds speeds) {
+        this(
+                seed,
+                engine,
+                members,
+                groupCount,
+                speeds,
+                ReplicaOptions.builder().servesClients(true).build());
+    }
+
+    SimulatedTestbed(
+            long seed, EngineFactory<?> engine, int members, int groupCount, Speeds speeds, ReplicaOptions options) {
         simulation = new Simulation(seed);
         simulation.network().options(link(speeds));
         simulation.network().filter((from, to, group, frame) -> {
             bytesSent += frame.length();
             return FrameFilter.Verdict.DELIVER;
         });
-        Function<PeerId, NumberedCommands> machines = peer -> new NumberedCommands(() -> {});
+        Function<PeerId, NumberedCommands> machines = peer -> new NumberedCommands(cost -> {
+            if (!cost.isZero()) {
+                simulation.node(peer).takes(cost);
+            }
+        });
         SimulatedCluster<NumberedCommands> first = SimulatedCluster.ofEach(simulation, engine, members, machines);
-        groups.add(first.options(ReplicaOptions.builder().servesClients(true).build()));
+        groups.add(first.options(options));
         IntStream.range(1, groupCount).forEach(i -> groups.add(first.furtherGroup("g" + i, engine, machines)));
         first.nodes().forEach(node -> limit(node, speeds));
         first.start().awaitLeader(Duration.ofMinutes(1));
         run(Duration.ofSeconds(3));
         groups.forEach(group -> leaders.add(group.awaitLeader(Duration.ofMinutes(1))));
+    }
+
+    /** Opens a client of the first group. It must be called on the node. */
+    Client openClient(SimulatedNode node, ClientOptions options) {
+        Transport toMembers = new ForwardingTransport(node.transport()) {
+            @Override
+            public Set<PeerId> peers() {
+                return new TreeSet<>(groups.get(0).peers());
+            }
+        };
+        return Client.open(toMembers, groups.get(0).name(), options, node.host());
     }
 
     static LinkOptions link(Speeds speeds) {

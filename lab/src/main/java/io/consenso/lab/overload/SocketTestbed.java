@@ -48,7 +48,8 @@ final class SocketTestbed implements Testbed {
         for (int group = 0; group < groupCount; group++) {
             groups.add(new ArrayList<>());
             for (Node node : nodes) {
-                StateMachine machine = new NumberedCommands(() -> run(speeds.apply()));
+                StateMachine machine =
+                        new NumberedCommands(cost -> run(speeds.apply().plus(cost)));
                 Replica.Builder replica = node.replica("g" + group).voters(voters);
                 groups.get(group)
                         .add(replica.engine(engine).stateMachine(machine).start());

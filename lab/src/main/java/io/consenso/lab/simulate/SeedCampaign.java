@@ -46,9 +46,10 @@ final class SeedCampaign {
      * Runs the trials. Prints each failure with the command that repeats it, then the speed and the totals.
      *
      * @param atMost no run starts after this time
+     * @param summary prints what the trial has counted, before the totals
      * @return whether all runs passed
      */
-    boolean run(int threads, Duration atMost) {
+    boolean run(int threads, Duration atMost, Runnable summary) {
         long beganNanos = System.nanoTime();
         long cpuBefore = Simulate.cpuNanos();
         CompletableFuture.allOf(IntStream.range(0, threads)
@@ -57,6 +58,7 @@ final class SeedCampaign {
                                 task -> new Thread(task, name + "-" + thread).start()))
                         .toArray(CompletableFuture[]::new))
                 .join();
+        summary.run();
         Simulate.printSpeed(passed + failed, cpuBefore);
         System.out.printf("%d passed, %d failed%n", passed, failed);
         return failed == 0 && passed > 0;

@@ -6,6 +6,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.consenso.ReplicatedState;
 import io.consenso.engine.EngineFactory;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.overload.HealthyLoadTrial;
 import io.consenso.lab.overload.OverloadTrial;
 import io.consenso.testkit.TrialContract;
 import io.consenso.testkit.engine.TestedEngine;
@@ -85,6 +86,12 @@ public final class Simulate implements Callable<Integer> {
             description = "Tests load peaks, narrow and long links, and slow members. "
                     + "Uses only the options for seeds, engines, minutes and threads.")
     private boolean overload;
+
+    @Option(
+            names = "--healthy-load",
+            description = "Tests that a load that meets its deadlines without shedding is never refused. "
+                    + "Uses only the options for seeds, engines, minutes and threads.")
+    private boolean healthyLoad;
 
     @Option(names = "--seeds", description = "How many seeds each engine runs with; 100 by default.")
     private Long seeds;
@@ -196,10 +203,14 @@ public final class Simulate implements Callable<Integer> {
             if (replay != null) {
                 return replay(Files.readAllLines(replay));
             }
-            if (overload) {
-                return simulateSeeds("overload", OverloadTrial::run);
+            if (healthyLoad) {
+                HealthyLoadTrial trial = new HealthyLoadTrial();
+                return simulateSeeds("healthy-load", trial::run, () -> System.out.println(trial.summary()));
             }
-            return recipes ? simulateSeeds("recipes", RecipeTrial::run) : simulate();
+            if (overload) {
+                return simulateSeeds("overload", OverloadTrial::run, () -> {});
+            }
+            return recipes ? simulateSeeds("recipes", RecipeTrial::run, () -> {}) : simulate();
         } finally {
             reported.countDown();
         }
@@ -258,9 +269,10 @@ public final class Simulate implements Callable<Integer> {
         return outcome.failures().isEmpty() && unmet == 0 && report.runs() > 0 ? 0 : 1;
     }
 
-    private int simulateSeeds(String name, ObjLongConsumer<EngineFactory<?>> trial) {
-        if (overload && recipes) {
-            throw new CommandLine.ParameterException(new CommandLine(this), "choose --overload or --recipes");
+    private int simulateSeeds(String name, ObjLongConsumer<EngineFactory<?>> trial, Runnable summary) {
+        if ((overload && recipes) || (healthyLoad && (overload || recipes))) {
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this), "choose --overload or --recipes or --healthy-load");
         }
         if (!expected.isEmpty()) {
             throw new CommandLine.ParameterException(
@@ -278,7 +290,7 @@ public final class Simulate implements Callable<Integer> {
                 seeds(),
                 nightly ? Integer.MAX_VALUE : 1,
                 stopCondition(protocols.size()));
-        return campaign.run(threads, atMost()) ? 0 : 1;
+        return campaign.run(threads, atMost(), summary) ? 0 : 1;
     }
 
     /** An engine and a style of replication. */
