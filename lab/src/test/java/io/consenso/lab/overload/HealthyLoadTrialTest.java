@@ -11,12 +11,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class HealthyLoadTrialTest {
+    /** The single seeds draw slow disks, slow syncs, a narrow link, and distant clients with short timeouts. */
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void mostLoadsAreHealthyAndNoneOfThoseIsRefused(Protocol protocol) {
         HealthyLoadTrial trial = new HealthyLoadTrial();
-        long healthy = LongStream.rangeClosed(1, 30)
+        long healthy = LongStream.concat(LongStream.rangeClosed(1, 20), LongStream.of(85, 104, 171, 194, 235, 250))
                 .filter(seed -> {
                     try {
                         return trial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed);
@@ -26,6 +27,6 @@ final class HealthyLoadTrialTest {
                     }
                 })
                 .count();
-        assertThat(healthy).as(trial.summary()).isGreaterThan(15);
+        assertThat(healthy).as(trial.summary()).isGreaterThan(13);
     }
 }
