@@ -96,7 +96,7 @@ public abstract sealed class ConsensusException extends RuntimeException {
     }
 
     /**
-     * Too many requests are waiting, so this one has no room or would miss its deadline. The request was not applied. Retry
+     * Too many requests are waiting, so this one has no room or has waited too long. The request was not applied. Retry
      * after a delay.
      */
     public static final class Overloaded extends ConsensusException {

@@ -12,12 +12,18 @@ public final class ApplyCost {
 
     private static final long UNKNOWN = -1;
 
+    private static final long LOAD_PERIOD_NANOS = 1_000_000_000;
+
     private final @Nullable ApplyCost fallback;
     private long periodEndNanos = Long.MIN_VALUE;
     private double commands;
     private double totalNanos;
     private volatile long nanos = UNKNOWN;
     private final AtomicLong spentNanos = new AtomicLong();
+
+    private long loadSinceNanos;
+    private long spentBeforeNanos;
+    private volatile boolean isBusy;
 
     /** Creates an estimate that is that of the fallback, or else 0, until the first command is applied */
     public ApplyCost(@Nullable ApplyCost fallback) {
@@ -35,6 +41,16 @@ public final class ApplyCost {
         totalNanos += (double) tookNanos;
         nanos = (long) (totalNanos / commands);
         spentNanos.setRelease(spentNanos.getPlain() + tookNanos);
+        if (nowNanos - loadSinceNanos > LOAD_PERIOD_NANOS) {
+            isBusy = spentNanos() - spentBeforeNanos > (nowNanos - loadSinceNanos) / 10 * 9;
+            loadSinceNanos = nowNanos;
+            spentBeforeNanos = spentNanos();
+        }
+    }
+
+    /** Returns whether the commands have taken nine tenths of the last measured second. */
+    public boolean isBusy() {
+        return isBusy;
     }
 
     /** Returns the time of all recorded commands together. */

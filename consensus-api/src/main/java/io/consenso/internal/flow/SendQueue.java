@@ -117,13 +117,6 @@ public final class SendQueue<T extends SendQueue.Item> {
                         < timeoutNanos / 8.0;
     }
 
-    /** Returns whether commands were shed lately, or have waited long and are more work than fits into their time. */
-    public boolean isOverloaded(long nowNanos) {
-        T first = ordinary.peek();
-        boolean isOld = first != null && nowNanos - first.arrivedNanos(timeoutNanos) > timeoutNanos / 10;
-        return shedding(nowNanos).isPresent() || (isOld && !fits(nowNanos));
-    }
-
     private boolean fits(long nowNanos) {
         // The oldest batch is probably applied in part.
         return window.workNanosWith(commands) < (double) (lastDeadlineNanos - nowNanos + window.ageNanos(nowNanos));

@@ -92,14 +92,17 @@ final class ClientQueue {
         }
     }
 
-    /** A renewal cannot pass the earlier commands of its session. So they go with it, or under overload give way. */
+    /**
+     * A renewal cannot pass the earlier commands of its session. So they go with it when there is room, or give way
+     * while commands are shed.
+     */
     private void promote(Waiting renewal, long nowNanos) {
         Predicate<Waiting> isOfSession =
                 other -> other.block().session() == renewal.block().session() && other.end() <= renewal.end();
         queue.noteRenewal(nowNanos);
         if (queue.mayPromote(isOfSession)) {
             queue.promote(isOfSession);
-        } else if (queue.isOverloaded(nowNanos)) {
+        } else if (queue.shedding(nowNanos).isPresent()) {
             queue.removeIf(isOfSession.and(other -> other.commands() > 0
                             && other.end() <= renewal.block().first()))
                     .forEach(other -> refuse(other, Optional.of(queue.refusal(nowNanos))));
@@ -111,10 +114,6 @@ final class ClientQueue {
 
     /** Refuses the blocks that are late or shed. */
     void shed(long nowNanos) {
-        if (hasWaitingRenewal && queue.isOverloaded(nowNanos)) {
-            hasWaitingRenewal = false;
-            queue.select(waiting -> waiting.origin().renewsLease()).forEach(renewal -> promote(renewal, nowNanos));
-        }
         SendQueue.Refused<Waiting> refused = queue.shed(nowNanos, true);
         if (refused != null) {
             refused.items().forEach(waiting -> refuse(waiting, refused.overload()));
@@ -155,6 +154,10 @@ final class ClientQueue {
             watch.from(Long.MAX_VALUE, Long.MAX_VALUE);
             logged.remove();
             queue.answered(logged.remove(), nowNanos);
+            if (hasWaitingRenewal) {
+                hasWaitingRenewal = false;
+                queue.select(waiting -> waiting.origin().renewsLease()).forEach(renewal -> promote(renewal, nowNanos));
+            }
         }
     }
 

@@ -226,7 +226,9 @@ public final class ProposalBatcher implements EntryAppender {
         return Stream.concat(
                         proposals.shedding().stream(),
                         clients.shedding(context.host().nanoTime()).stream())
-                .reduce(Capacity::plus);
+                .reduce(Capacity::plus)
+                // A sender with cheap commands cannot see that those of others keep the state machine busy.
+                .map(own -> own.plus(new Capacity(0, requests.groupCost().isBusy())));
     }
 
     /** Returns about how many bytes wait at the senders whose windows have room. */

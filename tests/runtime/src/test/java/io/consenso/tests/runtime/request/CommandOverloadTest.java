@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -145,6 +146,81 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         assertThat(succeeded(peak) + refused(peak)).isGreaterThan(peak.size() - 30);
         assertThat(succeeded(after)).isEqualTo(after.size());
         assertThat(shedding.advice()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER", "CLIENT", "MANY_CLIENTS"})
+    void successesAreQuickInALastingOverload(From from) {
+        begin(from, Limit.APPLY);
+        offer(40, 30);
+
+        var offered = offer(40, 10);
+        offer(40, 2);
+        int inTime = succeeded(offered);
+        run(10_100);
+
+        assertThat(inTime).isGreaterThan(190).isEqualTo(succeeded(offered));
+    }
+
+    @Test
+    void aDistantClientWithAShortTimeoutIsServedBelowTheCapacity() {
+        clientOptions = clientOptions.withRequestTimeout(Duration.ofSeconds(1));
+        begin(From.LEADER, Limit.APPLY);
+        applyTakes(10);
+        LinkOptions far = LinkOptions.reliable().withDelay(Duration.ofMillis(75), Duration.ZERO);
+        for (PeerId peer : cluster.peers()) {
+            simulation.network().options(PeerId.of("client0"), peer, far);
+            simulation.network().options(peer, PeerId.of("client0"), far);
+        }
+        callers.clear();
+        addClients(1);
+        cluster.await(burst(1).get(0), SOON);
+
+        offer(70, 10);
+        run(1_100);
+
+        assertThat(succeeded(calls)).isEqualTo(calls.size());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER", "FOLLOWER", "CLIENT"})
+    void aBurstSucceedsBesideOtherTraffic(From from) {
+        begin(from, Limit.APPLY);
+        applyTakes(20);
+        Caller importer = callers.get(0);
+        Caller other = member(others(leader).get(1));
+        offer(5, 1);
+
+        burst(300);
+        for (int i = 0; i < 250; i++) {
+            callers.set(0, i % 10 == 0 ? importer : other);
+            burst(1);
+            run(40);
+        }
+        run(10_100);
+
+        assertThat(succeeded(calls)).isEqualTo(calls.size());
+    }
+
+    @Test
+    void aFollowerBlamesItsStateMachineIfTheCommandsOfOthersKeepItBusy() {
+        begin(From.FOLLOWER, Limit.APPLY);
+        Caller slow = callers.get(0);
+        Caller other = member(leader);
+        applyTakes(0);
+        slow.node().workTakes(Work.APPLY, Duration.ofMillis(12));
+
+        Set<String> advice = new TreeSet<>();
+        for (int i = 0; i < 5_000; i++) {
+            callers.set(0, i % 20 == 0 ? slow : other);
+            burst(1);
+            run(8);
+            replica(slow.node().peer()).advice().filter(text -> text.contains("sheds load")).ifPresent(advice::add);
+        }
+        applyTakes(0);
+        run(10_100);
+
+        assertThat(advice).isNotEmpty().allMatch(text -> text.contains("limited by the state machine"));
     }
 
     @Test

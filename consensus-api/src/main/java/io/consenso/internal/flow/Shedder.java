@@ -1,0 +1,76 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.internal.flow;
+
+/** Decides which requests one queue refuses, by the rule in the comment of this package. Not thread-safe. */
+public final class Shedder {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** Callers that keep a fixed number of requests open would be refused forever, even if all of them could succeed. */
+    private static final int EPISODE_TIMEOUTS_MAX = 6;
+
+    /** Since when each served request has had less than a tenth of its timeout left. */
+    private long tightSinceNanos = NEVER;
+
+    private long servedAtNanos;
+    private long answerNanos;
+    private long beganNanos;
+    private long endNanos = Long.MIN_VALUE;
+
+    /** The longest timeout that was missed in this episode. It says nothing about requests with a much longer one. */
+    private long missedTimeoutNanos;
+
+    /** How many old requests the latest arrivals may still displace. */
+    private long displaceable;
+
+    public void arrived(int requests) {
+        displaceable += 2L * requests;
+    }
+
+    /**
+     * Notes a request that has had its turn, whether in time or not.
+     *
+     * @param tookNanos how long ago it has left the queue
+     */
+    public void served(long arrivedNanos, long deadlineNanos, long tookNanos, long nowNanos) {
+        boolean isTight = deadlineNanos - nowNanos < (deadlineNanos - arrivedNanos) / 10;
+        tightSinceNanos = isTight ? Math.min(tightSinceNanos, nowNanos) : NEVER;
+        servedAtNanos = nowNanos;
+        answerNanos = tookNanos;
+    }
+
+    /** Returns whether to refuse this request, which is the oldest one that waits. */
+    public boolean refuses(long arrivedNanos, long deadlineNanos, int requests, long nowNanos) {
+        long timeoutNanos = deadlineNanos - arrivedNanos;
+        boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= servedAtNanos - timeoutNanos / 20;
+        boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
+        boolean isDisplaced = displaceable > 0 && sheds(timeoutNanos, nowNanos) && nowNanos - arrivedNanos > timeoutNanos / 10;
+        if (!isOutOfTime && !isDisplaced) {
+            displaceable = 0;
+            return false;
+        }
+        displaceable = Math.max(0, displaceable - requests);
+        noteRefusal(isOutOfTime ? timeoutNanos : 0, nowNanos);
+        return true;
+    }
+
+    /** Begins or prolongs an episode of shedding, because a request with this timeout was refused. */
+    void noteRefusal(long timeoutNanos, long nowNanos) {
+        if (!isShedding(nowNanos)) {
+            beganNanos = nowNanos;
+            missedTimeoutNanos = 0;
+        }
+        missedTimeoutNanos = Math.max(missedTimeoutNanos, timeoutNanos);
+        boolean isOver = (nowNanos - beganNanos) / EPISODE_TIMEOUTS_MAX > missedTimeoutNanos;
+        endNanos = isOver ? nowNanos : nowNanos + missedTimeoutNanos / 4;
+    }
+
+    public boolean isShedding(long nowNanos) {
+        return nowNanos < endNanos;
+    }
+
+    /** Returns whether requests with this timeout are being shed. */
+    public boolean sheds(long timeoutNanos, long nowNanos) {
+        return isShedding(nowNanos) && timeoutNanos / 2 < missedTimeoutNanos;
+    }
+}

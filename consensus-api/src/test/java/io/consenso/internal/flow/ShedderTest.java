@@ -1,0 +1,79 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.internal.flow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class ShedderTest {
+    private static final long TIMEOUT = 1_000;
+
+    private final Shedder shedder = new Shedder();
+
+    @Test
+    void aSingleStallBeginsNoShedding() {
+        serve(1_500, 1_500);
+
+        assertThat(refuses(1_000, 1_501)).isFalse();
+        assertThat(shedder.isShedding(1_501)).isFalse();
+    }
+
+    @Test
+    void aStandingQueueKeepsARequestThatHasTimeForAnAnswer() {
+        serve(950, 1_000);
+        serve(950, 1_100);
+        shedder.arrived(100);
+
+        assertThat(refuses(989, 1_100)).isFalse();
+        assertThat(refuses(990, 1_100)).isTrue();
+    }
+
+    @Test
+    void anArrivalDisplacesTwoOldRequestsAndNoYoungOne() {
+        overload();
+
+        shedder.arrived(1);
+        assertThat(refuses(101, 1_110)).isTrue();
+        assertThat(refuses(101, 1_110)).isTrue();
+        assertThat(refuses(101, 1_110)).isFalse();
+        shedder.arrived(1);
+        assertThat(refuses(100, 1_110)).isFalse();
+    }
+
+    @Test
+    void theSheddingEndsAfterAQuarterOfATimeoutWithoutARefusal() {
+        overload();
+
+        assertThat(shedder.isShedding(1_349)).isTrue();
+        assertThat(shedder.isShedding(1_350)).isFalse();
+    }
+
+    @Test
+    void callersThatWouldAllSucceedAreNotRefusedForever() {
+        overload();
+
+        long now = 1_100;
+        do {
+            now += 100;
+            serve(150, now);
+            shedder.arrived(1);
+        } while (refuses(500, now) && now < 100 * TIMEOUT);
+
+        assertThat(now).isBetween(7 * TIMEOUT, 8 * TIMEOUT);
+    }
+
+    private void overload() {
+        serve(950, 1_000);
+        serve(950, 1_100);
+        assertThat(refuses(TIMEOUT, 1_100)).isTrue();
+    }
+
+    private void serve(long ageNanos, long nowNanos) {
+        shedder.served(nowNanos - ageNanos, nowNanos - ageNanos + TIMEOUT, 10, nowNanos);
+    }
+
+    private boolean refuses(long ageNanos, long nowNanos) {
+        return shedder.refuses(nowNanos - ageNanos, nowNanos - ageNanos + TIMEOUT, 1, nowNanos);
+    }
+}
