@@ -132,7 +132,10 @@ final class Calls {
         }
 
         boolean isShed(long nowNanos) {
-            return window != null && isHeld() && isLinkBusy() && window.shedder.refuses(deadlineNanos - timeoutNanos, deadlineNanos, 1, nowNanos);
+            return window != null
+                    && isHeld()
+                    && isLinkBusy()
+                    && window.shedder.refuses(deadlineNanos - timeoutNanos, deadlineNanos, 1, nowNanos);
         }
 
         void noteServed(long nowNanos) {

@@ -185,6 +185,10 @@ final class Commands {
             reopen();
         }
         command.number = versions.nextNumber();
+        if (command.isRenewal) {
+            // In the queue of the leader, a renewal cannot pass the commands of its own session.
+            unsent.noteRenewal(nowNanos);
+        }
         unsent.add(command);
     }
 

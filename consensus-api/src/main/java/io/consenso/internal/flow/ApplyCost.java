@@ -21,7 +21,7 @@ public final class ApplyCost {
     private volatile long nanos = UNKNOWN;
     private final AtomicLong spentNanos = new AtomicLong();
 
-    private long loadSinceNanos;
+    private long loadSinceNanos = Long.MIN_VALUE / 2;
     private long spentBeforeNanos;
     private volatile boolean isBusy;
 

@@ -175,10 +175,10 @@ public final class SendQueue<T extends SendQueue.Item> {
         return next() != null;
     }
 
-    /** Returns the window for a backlog that shrinks. It grows as in TCP's slow start. */
+    /** Returns the window for a backlog that shrinks. As in TCP's slow start, it grows with each answer. */
     private long burstCommands(long nowNanos) {
-        boolean mayGrow = nowNanos >= renewsUntilNanos && shedding(nowNanos).isEmpty() && fits(nowNanos);
-        return mayGrow ? 3 * (peakCommands - commands - window.commands()) : 0;
+        boolean mayGrow = nowNanos >= renewsUntilNanos && !window.isOverloaded(nowNanos) && fits(nowNanos);
+        return mayGrow ? 6 * (peakCommands - commands - window.commands()) : 0;
     }
 
     /** Returns the first item if the batch has room for one of its commands. */
@@ -245,6 +245,7 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Removes the oldest items as far as they are late or shed. Returns null if there are none. */
     public @Nullable Refused<T> shed(long nowNanos, boolean hasLeader) {
+        boolean wasBacklogged = isBacklogged;
         T item = pollLate(nowNanos, hasLeader);
         if (item == null) {
             return null;
@@ -257,7 +258,9 @@ public final class SendQueue<T extends SendQueue.Item> {
         if (hasLeader && shedder.isShedding(nowNanos)) {
             return new Refused<>(items, Optional.of(refusal(nowNanos)));
         }
-        boolean isFull = window.freeCommands(0, nowNanos) == 0 || shedding(nowNanos).isPresent();
+        boolean isFull = wasBacklogged
+                || window.freeCommands(0, nowNanos) == 0
+                || shedding(nowNanos).isPresent();
         return new Refused<>(
                 items,
                 hasLeader && isFull

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits if it would
- *       idle meanwhile. A burst may have more, as far as it can be applied before the oldest deadline.
+ *       idle meanwhile. A burst may have up to three fifths of the timeout, if that ends before the oldest deadline.
  *   <li>Links and disks must be able to carry their bytes, as {@link ByteLimit} estimates.
  *   <li>Their number grows by a factor with each answer, because the next commands may cost more than the last ones.
  * </ul>
@@ -124,7 +124,7 @@ final class SendWindow {
      * @param burstCommands how many commands of a burst may wait for the state machine
      */
     long commandRoom(long burstCommands, long nowNanos) {
-        if (batches.isEmpty() && nowNanos >= overloadedUntilNanos && nowNanos - activeAtNanos > timeoutNanos / 10) {
+        if (batches.isEmpty() && !isOverloaded(nowNanos) && nowNanos - activeAtNanos > timeoutNanos / 10) {
             // After a pause, the application may do something else.
             commandsMax = FIRST_COMMANDS;
             byteLimit.paused();
@@ -137,7 +137,7 @@ final class SendWindow {
         long backlogNanos = Math.min(timeoutNanos / 20, leftNanos / 4);
         // The state machine needs work for the time of the commits, unless other senders bring it.
         long workNanos = backlogNanos / (isCrowded() ? 2 : 1) + Math.max(0, 3 * commitNanos - (long) nanosOfOthers());
-        long inTime = (leftNanos - (long) nanosOfOthers()) / Math.max(1, applyNanos);
+        long inTime = Math.min(timeoutNanos / 5 * 3, leftNanos - (long) nanosOfOthers()) / Math.max(1, applyNanos);
         long applicable = Math.max(1 + workNanos / Math.max(1, applyNanos), Math.min(burstCommands, inTime));
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
         long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);
@@ -147,7 +147,7 @@ final class SendWindow {
 
     /** With slow answers, growing step by step would use up the deadline. */
     private boolean isGrowthTooSlow(long nowNanos) {
-        return nowNanos >= overloadedUntilNanos
+        return !isOverloaded(nowNanos)
                 && (commitNanos > timeoutNanos / 20 || (!isCostHidden && ageNanos(nowNanos) > timeoutNanos / 8));
     }
 
@@ -168,6 +168,11 @@ final class SendWindow {
         overloadedUntilNanos = nowNanos + timeoutNanos;
     }
 
+    /** Returns whether commands were late or shed within the last timeout. */
+    boolean isOverloaded(long nowNanos) {
+        return nowNanos < overloadedUntilNanos;
+    }
+
     long byteRoom() {
         return byteLimit.room(sentBytes - answeredBytes, commands(), isCostHidden);
     }
@@ -177,7 +182,14 @@ final class SendWindow {
         return nowNanos - batches.getLast().deadlineNanos() >= 0 && nowNanos - activeAtNanos >= timeoutNanos / 4;
     }
 
-    void sent(long end, long commands, long bytes, long arrivedNanos, long deadlineNanos, boolean isUrgent, long nowNanos) {
+    void sent(
+            long end,
+            long commands,
+            long bytes,
+            long arrivedNanos,
+            long deadlineNanos,
+            boolean isUrgent,
+            long nowNanos) {
         busySinceNanos = isEmpty() ? nowNanos : busySinceNanos;
         sentCommands += commands;
         sentBytes += bytes;
@@ -241,7 +253,7 @@ final class SendWindow {
                 Math.max(1, nowNanos - batch.busySinceNanos()));
         roundTripNanos = Math.min(roundTripNanos, last.nanos());
         busySinceNanos = nowNanos;
-        boolean isOverloaded = nowNanos < overloadedUntilNanos;
+        boolean isOverloaded = isOverloaded(nowNanos);
         resizeCommands(isOverloaded);
         byteLimit.answered(last, isOverloaded, isCostHidden, nowNanos);
     }

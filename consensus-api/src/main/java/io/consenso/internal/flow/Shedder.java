@@ -44,7 +44,8 @@ public final class Shedder {
         long timeoutNanos = deadlineNanos - arrivedNanos;
         boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= servedAtNanos - timeoutNanos / 20;
         boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
-        boolean isDisplaced = displaceable > 0 && sheds(timeoutNanos, nowNanos) && nowNanos - arrivedNanos > timeoutNanos / 10;
+        boolean isDisplaced =
+                displaceable > 0 && sheds(timeoutNanos, nowNanos) && nowNanos - arrivedNanos > timeoutNanos / 10;
         if (!isOutOfTime && !isDisplaced) {
             displaceable = 0;
             return false;

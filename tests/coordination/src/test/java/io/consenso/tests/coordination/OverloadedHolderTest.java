@@ -52,7 +52,8 @@ class OverloadedHolderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8,40", "8,200", "15,40", "40,200"})
+    @CsvSource({"8,25", "8,30", "8,60", "10,30", "12,50", "20,30", "20,60", "30,100", "8,40", "8,200", "15,40", "40,200"
+    })
     void noLockIsLost(int clients, int perSecond) {
         cluster.awaitLeader(LIMIT);
         IntStream.range(0, clients).forEach(this::connect);

@@ -44,7 +44,8 @@ final class ClientQueue {
     private boolean hasWaitingRenewal;
 
     /** @param block the part of the client's block that waits here */
-    private record Waiting(ClientBlock origin, CommandBlock block, int commands, long sinceNanos, long deadlineNanos, Runnable release)
+    private record Waiting(
+            ClientBlock origin, CommandBlock block, int commands, long sinceNanos, long deadlineNanos, Runnable release)
             implements SendQueue.Item {
         @Override
         public int bytes() {
@@ -196,12 +197,13 @@ final class ClientQueue {
     private void split(Waiting whole, int commands) throws MalformedFrameException {
         List<CommandBlock> parts = whole.block().splitAfter(commands);
         queue.split(
-                new Waiting(whole.origin(), parts.get(0), commands, whole.sinceNanos(), whole.deadlineNanos(), () -> {}),
+                new Waiting(
+                        whole.origin(), parts.get(0), commands, whole.sinceNanos(), whole.deadlineNanos(), () -> {}),
                 new Waiting(
                         whole.origin(),
                         parts.get(1),
                         whole.commands() - commands,
- whole.sinceNanos(),
+                        whole.sinceNanos(),
                         whole.deadlineNanos(),
                         whole.release()));
     }

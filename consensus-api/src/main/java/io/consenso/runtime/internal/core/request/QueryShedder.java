@@ -61,7 +61,10 @@ public final class QueryShedder {
         read.refusal = refusal;
         requests.counts().refusals().increment();
         if (nowNanos > sinceNanos) {
-            requests.reads().noteShed(1e9 * (double) runs / (double) (nowNanos - sinceNanos), nowNanos + Math.max(REPORT_NANOS, read.timeoutNanos() / 4));
+            requests.reads()
+                    .noteShed(
+                            1e9 * (double) runs / (double) (nowNanos - sinceNanos),
+                            nowNanos + Math.max(REPORT_NANOS, read.timeoutNanos() / 4));
         }
     }
 

@@ -215,7 +215,10 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
             callers.set(0, i % 20 == 0 ? slow : other);
             burst(1);
             run(8);
-            replica(slow.node().peer()).advice().filter(text -> text.contains("sheds load")).ifPresent(advice::add);
+            replica(slow.node().peer())
+                    .advice()
+                    .filter(text -> text.contains("sheds load"))
+                    .ifPresent(advice::add);
         }
         applyTakes(0);
         run(10_100);
