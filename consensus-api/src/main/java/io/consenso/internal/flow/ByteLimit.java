@@ -72,10 +72,14 @@ final class ByteLimit {
         }
         isOverloaded = isGroupOverloaded;
         watchPath(last, nowNanos);
+        // Part of the time is the latency of the path, which more bytes would not prolong.
+        long latencyNanos = isOverloaded ? 0 : Math.min(fastestNanos, last.spanNanos()) * 4 / 5;
+        long carried =
+                (long) ((double) last.bytes() * (double) last.spanNanos() / (double) (last.spanNanos() - latencyNanos));
         // A few bytes say nothing about the bandwidth.
         bytesMax = isShort && !isOverloaded
                 ? Math.max(FIRST_BYTES, bytesMax / 2)
-                : Math.max(BYTES_MIN, last.scale(last.bytes(), targetNanos(isCostHidden)));
+                : Math.max(BYTES_MIN, last.scale(carried, targetNanos(isCostHidden)));
     }
 
     /**
