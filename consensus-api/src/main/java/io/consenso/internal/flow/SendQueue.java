@@ -178,7 +178,8 @@ public final class SendQueue<T extends SendQueue.Item> {
     /** Returns the window for a backlog that shrinks. As in TCP's slow start, it grows with each answer. */
     private long burstCommands(long nowNanos) {
         boolean mayGrow = nowNanos >= renewsUntilNanos && !window.isOverloaded(nowNanos) && fits(nowNanos);
-        return mayGrow ? 6 * (peakCommands - commands - window.commands()) : 0;
+        // Among many senders, each backlog shrinks now and then, and each would fit by itself.
+        return mayGrow && !window.isCrowded() ? 6 * (peakCommands - commands - window.commands()) : 0;
     }
 
     /** Returns the first item if the batch has room for one of its commands. */

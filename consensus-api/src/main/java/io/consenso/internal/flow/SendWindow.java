@@ -104,7 +104,7 @@ final class SendWindow {
     }
 
     /** Returns whether the windows of other senders add up to a large part of the timeout. */
-    private boolean isCrowded() {
+    boolean isCrowded() {
         return nanosOfOthers() > timeoutNanos / 5.0;
     }
 
