@@ -32,6 +32,8 @@ public final class SendQueue<T extends SendQueue.Item> {
     /** The most commands that were unanswered since this sender last had no backlog, or refused a command. */
     private long peakCommands;
 
+    private long peakAtNanos;
+
     /** Whether the last batch has left commands behind, or had no room. */
     private boolean isBacklogged;
 
@@ -92,7 +94,11 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     public void add(T item) {
         boolean isCalm = commands == 0 && window.workNanosWith(0) < timeoutNanos / 20.0;
-        peakCommands = Math.max(isCalm ? 0 : peakCommands, window.commands() + commands + item.commands());
+        long unanswered = window.commands() + commands + item.commands();
+        if (isCalm || unanswered >= peakCommands) {
+            peakCommands = unanswered;
+            peakAtNanos = item.arrivedNanos(timeoutNanos);
+        }
         shedder.arrived(item.commands());
         ordinary.add(item);
         count(item, 1);
@@ -177,7 +183,11 @@ public final class SendQueue<T extends SendQueue.Item> {
 
     /** Returns the window for a backlog that shrinks. As in TCP's slow start, it grows with each answer. */
     private long burstCommands(long nowNanos) {
-        boolean mayGrow = nowNanos >= renewsUntilNanos && !window.isOverloaded(nowNanos) && fits(nowNanos);
+        // A steady overload is back at its peak soon after each answer.
+        boolean mayGrow = nowNanos - peakAtNanos > timeoutNanos / 10
+                && nowNanos >= renewsUntilNanos
+                && !window.isOverloaded(nowNanos)
+                && fits(nowNanos);
         // Among many senders, each backlog shrinks now and then, and each would fit by itself.
         return mayGrow && !window.isCrowded() ? 6 * (peakCommands - commands - window.commands()) : 0;
     }
