@@ -95,7 +95,8 @@ final class SendWindow {
 
     /** Sets how much time the waiting commands have. The window shrinks with it, so that few are under way when it ends. */
     void setTimeLeft(long nanos) {
-        leftNanos = Math.max(0, nanos);
+        // Commands that cost nearly nothing still go in one batch.
+        leftNanos = Math.max(1_000_000, nanos);
     }
 
     /** Returns about how long the last answer has waited for the work of other senders. */
