@@ -51,11 +51,11 @@ final class ByteLimit {
     }
 
     /** Returns the room in the next batch. On a narrow path, short batches keep all links and disks busy at the same time. */
-    long room(long usedBytes, long commands, boolean isCostHidden) {
+    long room(long usedBytes, long commands, double stretch, boolean isCostHidden) {
         boolean isNarrow = isOverloaded || (bytesMax < NARROW_BYTES && bytesMax != FIRST_BYTES);
         // A single long command does not use up the first window.
         long limit = commands == 1 && bytesMax == FIRST_BYTES ? NARROW_BYTES : bytesMax;
-        return Math.min(limit - usedBytes, bytesMax / (isNarrow && !isCostHidden ? 8 : 2));
+        return Math.min((long) ((double) limit * stretch) - usedBytes, bytesMax / (isNarrow && !isCostHidden ? 8 : 2));
     }
 
     /** An overdue answer shows a narrow link before there is a sample. */

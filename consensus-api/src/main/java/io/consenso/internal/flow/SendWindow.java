@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The state machine must be able to apply them in a twentieth of the timeout, plus three commits if it would
- *       idle meanwhile. A burst may have up to three fifths of the timeout, if that ends before the oldest deadline.
+ *       idle meanwhile. A burst may have up to three fifths of the timeout, if that ends well before the oldest deadline.
  *   <li>Links and disks must be able to carry their bytes, as {@link ByteLimit} estimates.
  *   <li>Their number grows by a factor with each answer, because the next commands may cost more than the last ones.
  * </ul>
@@ -41,6 +41,10 @@ final class SendWindow {
     private long busySinceNanos;
     private long overloadedUntilNanos = Long.MIN_VALUE;
     private long leftNanos;
+
+    /** How long the oldest waiting command has waited, or 0 under overload. */
+    private long waitedNanos;
+
     private long roundTripNanos;
     private long applyNanos;
     private long commitNanos;
@@ -99,6 +103,11 @@ final class SendWindow {
         leftNanos = Math.max(1_000_000, nanos);
     }
 
+    /** Sets when the oldest waiting command has arrived. Until a deadline is missed, the window grows with its wait. */
+    void setWaitingSince(long arrivedNanos, long nowNanos) {
+        waitedNanos = isOverloaded(nowNanos) ? 0 : Math.max(0, nowNanos - arrivedNanos);
+    }
+
     /** Returns about how long the last answer has waited for the work of other senders. */
     private double nanosOfOthers() {
         return Math.max(0, (double) (last.nanos() - 2 * commitNanos) - (double) last.commands() * (double) applyNanos);
@@ -119,8 +128,8 @@ final class SendWindow {
     }
 
     /**
-     * Returns how many commands the next batch may have. It gets half of the window, so that one batch is applied while the
-     * other one is replicated.
+     * Returns how many commands the next batch may have. It gets half of the window without a burst, so that one batch
+     * is applied while the other one is replicated.
      *
      * @param burstCommands how many commands of a burst may wait for the state machine
      */
@@ -138,10 +147,16 @@ final class SendWindow {
         long backlogNanos = Math.min(timeoutNanos / 20, leftNanos / 4);
         // The state machine needs work for the time of the commits, unless other senders bring it.
         long workNanos = backlogNanos / (isCrowded() ? 2 : 1) + Math.max(0, 3 * commitNanos - (long) nanosOfOthers());
-        long inTime = Math.min(timeoutNanos / 5 * 3, leftNanos - (long) nanosOfOthers()) / Math.max(1, applyNanos);
-        long applicable = Math.max(1 + workNanos / Math.max(1, applyNanos), Math.min(burstCommands, inTime));
+        // Batches may share an entry, whose first command is answered only with its last one.
+        long oldestLeftNanos = isEmpty() ? leftNanos : batches.element().deadlineNanos() - nowNanos;
+        long slackNanos = Math.min(leftNanos, oldestLeftNanos) - (long) nanosOfOthers() - timeoutNanos / 10;
+        // A larger window shortens only the wait for commits and for other senders.
+        long usefulNanos = 12 * commitNanos + Math.max(0, Math.min(slackNanos, (long) nanosOfOthers() / 8));
+        long steady = 1 + (workNanos + Math.min(2 * waitedNanos, usefulNanos)) / Math.max(1, applyNanos);
+        long inTime = Math.min(timeoutNanos / 5 * 3, slackNanos) / Math.max(1, applyNanos);
+        long applicable = Math.max(steady, Math.min(burstCommands, inTime));
         long limit = isGrowthTooSlow(nowNanos) ? applicable : Math.min(applicable, commandsMax);
-        long room = Math.min(limit - commands(), ((isCostHidden ? limit : applicable) + 1) / 2);
+        long room = Math.min(limit - commands(), ((isCostHidden ? Math.min(limit, steady) : steady) + 1) / 2);
         boolean isClogged = byteLimit.isClogged(sentBytes - answeredBytes, ageNanos(nowNanos), isCostHidden);
         return byteRoom() > 0 && !isClogged ? Math.max(0, room) : 0;
     }
@@ -175,7 +190,9 @@ final class SendWindow {
     }
 
     long byteRoom() {
-        return byteLimit.room(sentBytes - answeredBytes, commands(), isCostHidden);
+        // It grows by up to a half, until half of the timeout is over. Later, more bytes would only be late.
+        double stretch = 1 + (double) Math.min(waitedNanos, leftNanos) / (double) (waitedNanos + leftNanos);
+        return byteLimit.room(sentBytes - answeredBytes, commands(), stretch, isCostHidden);
     }
 
     /** Expired commands are not repeated. If they were lost, only the answer to a later one frees their places. */

@@ -44,10 +44,11 @@ public final class Shedder {
         long timeoutNanos = deadlineNanos - arrivedNanos;
         boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= servedAtNanos - timeoutNanos / 20;
         boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
-        boolean isDisplaced =
-                displaceable > 0 && sheds(timeoutNanos, nowNanos) && nowNanos - arrivedNanos > timeoutNanos / 10;
+        boolean isOld = sheds(timeoutNanos, nowNanos) && nowNanos - arrivedNanos > timeoutNanos / 10;
+        // The refusals after a stall end by themselves. Arrivals use their right to displace only if they go on.
+        boolean isDisplaced = isOld && displaceable > 0 && nowNanos - beganNanos > missedTimeoutNanos / 2;
         if (!isOutOfTime && !isDisplaced) {
-            displaceable = 0;
+            displaceable = isOld ? displaceable : 0;
             return false;
         }
         displaceable = Math.max(0, displaceable - requests);

@@ -31,7 +31,7 @@ final class ShedderTest {
 
     @Test
     void anArrivalDisplacesTwoOldRequestsAndNoYoungOne() {
-        overload();
+        overloadForOverHalfATimeout(500);
 
         shedder.arrived(1);
         assertThat(refuses(101, 1_110)).isTrue();
@@ -51,9 +51,9 @@ final class ShedderTest {
 
     @Test
     void callersThatWouldAllSucceedAreNotRefusedForever() {
-        overload();
+        overloadForOverHalfATimeout(1_100);
 
-        long now = 1_100;
+        long now = 1_700;
         do {
             now += 100;
             serve(150, now);
@@ -61,6 +61,22 @@ final class ShedderTest {
         } while (refuses(500, now) && now < 100 * TIMEOUT);
 
         assertThat(now).isBetween(7 * TIMEOUT, 8 * TIMEOUT);
+    }
+
+    @Test
+    void arrivalsDisplaceNothingInTheFirstHalfOfATimeout() {
+        overload();
+
+        shedder.arrived(1);
+        assertThat(refuses(500, 1_110)).isFalse();
+    }
+
+    private void overloadForOverHalfATimeout(long beganNanos) {
+        serve(950, beganNanos - 100);
+        for (long now = beganNanos; now <= beganNanos + 600; now += 200) {
+            serve(950, now);
+            assertThat(refuses(TIMEOUT, now)).isTrue();
+        }
     }
 
     private void overload() {

@@ -359,6 +359,29 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         assertThat(succeeded(after)).isEqualTo(after.size());
     }
 
+    @ParameterizedTest
+    @CsvSource({"140", "160", "170"})
+    void callersThatWaitForTheirAnswersSucceedIfAllFitIntoTheTimeout(int count) {
+        begin(From.FOLLOWER, Limit.APPLY);
+
+        keepOpen(count, 90);
+        run(100_100);
+
+        assertThat(succeeded(calls)).isEqualTo(calls.size());
+    }
+
+    @Test
+    void aPauseDoesNotBeginLastingShedding() {
+        begin(From.LEADER, Limit.APPLY);
+        keepOpen(160, 60);
+        run(12_000);
+
+        node(leader).pause(Duration.ofSeconds(3));
+        run(58_100);
+
+        assertThat(calls.size() - succeeded(calls)).isLessThan(160);
+    }
+
     @Test
     void aLaterBurstOfAnotherMemberDoesNotDisplaceAnEarlierOne() {
         begin(From.LEADER, Limit.APPLY);
@@ -548,6 +571,22 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
             simulation.run(Duration.ofSeconds(1).dividedBy(perSecond));
         }
         return offered;
+    }
+
+    /** Starts callers that each send their next command 10 ms after the outcome of the last one. */
+    private void keepOpen(int count, int seconds) {
+        long endNanos = simulation.now() + Duration.ofSeconds(seconds).toNanos();
+        for (int i = 0; i < count; i++) {
+            callUntil(endNanos);
+        }
+    }
+
+    private void callUntil(long endNanos) {
+        if (simulation.now() < endNanos) {
+            var unused = burst(1).get(0)
+                    .whenComplete(
+                            (reply, failure) -> simulation.after(Duration.ofMillis(10), () -> callUntil(endNanos)));
+        }
     }
 
     private static Throwable failure(CompletableFuture<Bytes> call) {
