@@ -172,8 +172,8 @@ public final class SendQueue<T extends SendQueue.Item> {
             return false;
         }
         window.setTimeLeft(firstDeadline(lastDeadlineNanos) - nowNanos);
-        window.setWaitingSince(
-                ordinary.isEmpty() ? nowNanos : ordinary.element().arrivedNanos(timeoutNanos), nowNanos);
+        boolean mayGrow = !ordinary.isEmpty() && nowNanos >= renewsUntilNanos;
+        window.setWaitingSince(mayGrow ? ordinary.element().arrivedNanos(timeoutNanos) : nowNanos, nowNanos);
         commandRoom = window.commandRoom(burstCommands(nowNanos), nowNanos);
         byteRoom = Math.max(1, window.byteRoom());
         isBacklogged |= commandRoom == 0;
