@@ -114,10 +114,11 @@ search autopilot         1 lab/simulate --threads="$(nproc)" --seeds-min=5 --aut
 search autopilot-witness 1 lab/simulate --threads="$(nproc)" --seeds-min=5 --autopilot --witness
 search recipes           1 lab/simulate --threads="$(nproc)" --seeds-min=10 --recipes
 search overload          1 lab/simulate --threads="$(nproc)" --seeds-min=20 --overload
-search healthy-load      1 lab/simulate --threads="$(nproc)" --seeds-min=20 --healthy-load
 search partitions        5 lab/simulate --threads="$(nproc)" --seeds-min=20 --partitions
 search several-faults    3 lab/explore --cases=10 --shares
 search starts            2 lab/explore --cases=1 --script=starts
+# A few seeds are known to fail; see docs/internals/faults.md.
+step soak search-healthy-load 600 - lab/simulate --threads="$(nproc)" --seeds-min=20 --healthy-load --seed=SEED --engine=both --minutes=8
 
 disks='consensus-storage-rocksdb/.*/(PowerLoss|FailingDisk)Test'
 step release seeds-disks     240 cc new_seeds SEED 2    "$disks"

@@ -45,7 +45,8 @@ public final class Shedder {
         boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= servedAtNanos - timeoutNanos / 20;
         boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
         boolean isOld = sheds(timeoutNanos, nowNanos) && nowNanos - arrivedNanos > timeoutNanos / 10;
-        // The refusals after a stall end by themselves. Until they have lasted, only a request near its deadline gives way.
+        // The refusals after a stall end by themselves. Until they have lasted, only a request near its deadline gives
+        // way.
         boolean isLasting = nowNanos - beganNanos > missedTimeoutNanos / 2;
         boolean isDisplaced = isOld && displaceable > 0 && (isLasting || deadlineNanos - nowNanos < timeoutNanos / 10);
         if (!isOutOfTime && !isDisplaced) {
