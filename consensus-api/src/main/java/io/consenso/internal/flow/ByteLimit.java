@@ -23,6 +23,7 @@ final class ByteLimit {
     private boolean hasPaused;
     private long smallSinceNanos;
     private long slowAtNanos;
+    private long previousNanos;
 
     /** How long answers may take because the path is slow, or 0. Other senders must wait for that, too. */
     private long slowNanos;
@@ -76,10 +77,15 @@ final class ByteLimit {
         long latencyNanos = isOverloaded ? 0 : Math.min(fastestNanos, last.spanNanos()) * 4 / 5;
         long carried =
                 (long) ((double) last.bytes() * (double) last.spanNanos() / (double) (last.spanNanos() - latencyNanos));
-        // A few bytes say nothing about the bandwidth.
-        bytesMax = isShort && !isOverloaded
-                ? Math.max(FIRST_BYTES, bytesMax / 2)
-                : Math.max(BYTES_MIN, last.scale(carried, targetNanos(isCostHidden)));
+        // If an answer is far quicker than the one before, a disk may have written most of its bytes with the earlier ones.
+        boolean isOutlier = last.nanos() < previousNanos / 4;
+        previousNanos = last.nanos();
+        if (isShort && !isOverloaded) {
+            // A few bytes say nothing about the bandwidth.
+            bytesMax = Math.max(FIRST_BYTES, bytesMax / 2);
+        } else if (!isOutlier) {
+            bytesMax = Math.max(BYTES_MIN, last.scale(carried, targetNanos(isCostHidden)));
+        }
     }
 
     /**

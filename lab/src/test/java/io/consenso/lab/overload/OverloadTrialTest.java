@@ -34,6 +34,7 @@ final class OverloadTrialTest {
         "PAXOS, 17, the leader applies more slowly than its followers",
         "RAFT, 1154, a narrow link loses appends",
         "RAFT, 1811, several senders are far apart",
+        "RAFT, 800391, a quick answer follows slow ones on a slow disk",
         "RAFT, 2328, distant senders share a slow state machine",
         "PAXOS, 2445, two followers begin together on a narrow link",
         "PAXOS, 5614, a steady load has aged in the queues of its clients",
