@@ -6,6 +6,7 @@ import io.consenso.ForeignText;
 import io.consenso.spi.Surroundings;
 import io.consenso.storage.rocksdb.internal.file.Logging;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -22,6 +23,8 @@ import org.slf4j.Logger;
 /**
  * Frees the files of deleted ranges, which RocksDB would keep until further writes cause a compaction. The call for that
  * blocks, so a thread runs while there is work. Deleting the files directly would take rows from open snapshots.
+ *
+ * <p>The same thread merges {@link SmallFiles}.
  */
 final class RangeCompactions {
     private static final Logger LOG = ForeignText.logger(Logging.STATE_NAME);
@@ -40,6 +43,7 @@ final class RangeCompactions {
 
     // Guarded by this.
     private final Deque<Job> waiting = new ArrayDeque<>();
+    private @Nullable Merge merge;
     private @Nullable CompactRangeOptions options;
     private @Nullable Thread thread;
     private boolean isStopped;
@@ -47,6 +51,8 @@ final class RangeCompactions {
     /** @param release lets the handle of the family be closed */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Job(ColumnFamilyHandle family, byte[] lower, byte[] upper, long sequence, Runnable release) {}
+
+    private record Merge(List<ColumnFamilyHandle> families, Path directory, Runnable release) {}
 
     /** @param snapshots the sequence numbers of the open snapshots, at any time */
     RangeCompactions(RocksDB db, Collection<Long> snapshots) {
@@ -78,6 +84,24 @@ final class RangeCompactions {
             return isCovered;
         });
         waiting.add(new Job(family, lower, upper, db.getLatestSequenceNumber(), release));
+        ensureThread();
+    }
+
+    /** Merges the small files of these families, and then runs {@code release}. Replaces a request that still waits. */
+    synchronized void merge(List<ColumnFamilyHandle> families, Path directory, Runnable release) {
+        dropMerge();
+        merge = new Merge(families, directory, release);
+        ensureThread();
+    }
+
+    private void dropMerge() {
+        if (merge != null) {
+            merge.release().run();
+            merge = null;
+        }
+    }
+
+    private void ensureThread() {
         if (thread == null) {
             Thread started = Surroundings.library().newThread("consenso-compaction", this::run);
             started.start();
@@ -89,8 +113,8 @@ final class RangeCompactions {
         try (var own = new CompactRangeOptions()) {
             try {
                 own.setExclusiveManualCompaction(false);
-                for (Job job = next(own); job != null; job = next(own)) {
-                    compact(job, own);
+                for (Runnable work = next(own); work != null; work = next(own)) {
+                    work.run();
                 }
             } finally {
                 onThreadExit();
@@ -110,6 +134,22 @@ final class RangeCompactions {
         }
     }
 
+    private void mergeNow(Merge job) {
+        try {
+            for (ColumnFamilyHandle family : job.families()) {
+                try {
+                    SmallFiles.merge(db, family, job.directory());
+                } catch (RocksDBException | IllegalArgumentException e) {
+                    // As above, or another compaction has taken a file, or space is short. The next capture tries
+                    // again.
+                    LOG.debug("Small files were not merged", e);
+                }
+            }
+        } finally {
+            job.release().run();
+        }
+    }
+
     /** Lets the next job start another thread. */
     private synchronized void onThreadExit() {
         if (Thread.currentThread().equals(thread)) {
@@ -119,12 +159,17 @@ final class RangeCompactions {
     }
 
     /** Waits for the snapshots that still have the rows. Returns null if the thread must end. */
-    private synchronized @Nullable Job next(CompactRangeOptions own) {
+    private synchronized @Nullable Runnable next(CompactRangeOptions own) {
         options = own;
-        while (!isStopped && !waiting.isEmpty()) {
-            long sequence = waiting.getFirst().sequence();
-            if (snapshots.stream().allMatch(snapshot -> snapshot >= sequence)) {
-                return waiting.removeFirst();
+        while (!isStopped && (merge != null || !waiting.isEmpty())) {
+            Job first = waiting.peekFirst();
+            if (first != null && snapshots.stream().allMatch(snapshot -> snapshot >= first.sequence())) {
+                waiting.removeFirst();
+                return () -> compact(first, own);
+            } else if (merge != null) {
+                Merge taken = merge;
+                merge = null;
+                return () -> mergeNow(taken);
             }
             try {
                 wait(POLL_MILLIS);
@@ -144,6 +189,7 @@ final class RangeCompactions {
             isStopped = true;
             waiting.forEach(job -> job.release().run());
             waiting.clear();
+            dropMerge();
             running = thread;
             if (options != null) {
                 options.setCanceled(true);

@@ -403,6 +403,7 @@ public final class StateDatabase {
             flush();
             LiveFiles.capture(db, directory, target);
             families.shared().countFiles();
+            ranges.mergeSmallFiles(directory);
             return true;
         });
     }

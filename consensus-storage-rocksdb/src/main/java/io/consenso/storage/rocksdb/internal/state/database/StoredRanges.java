@@ -6,6 +6,7 @@ import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -72,16 +73,26 @@ final class StoredRanges {
         }
         readerOf(family).onRangeDeletion(range);
         if (mustCompact || compactions.isWorthwhile(family, range.lower, upper)) {
-            var pin = new ReadOptions();
-            families.pin(pin);
-            compactions.add(family, range.lower, upper, () -> {
-                families.unpin(pin);
-                pin.close();
-            });
+            compactions.add(family, range.lower, upper, pinFamilies());
         }
         if (rangeDeletions.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
             families.shared().beginFlush(List.of(family));
         }
+    }
+
+    /** Begins to merge {@link SmallFiles} in the background. */
+    void mergeSmallFiles(Path directory) {
+        compactions.merge(families.handles(), directory, pinFamilies());
+    }
+
+    /** Keeps the handles of the current families open until the result runs. */
+    private Runnable pinFamilies() {
+        var pin = new ReadOptions();
+        families.pin(pin);
+        return () -> {
+            families.unpin(pin);
+            pin.close();
+        };
     }
 
     /**

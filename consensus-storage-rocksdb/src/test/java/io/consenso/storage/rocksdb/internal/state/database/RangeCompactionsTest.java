@@ -9,6 +9,7 @@ import io.consenso.internal.metrics.Metric;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +68,38 @@ class RangeCompactionsTest {
             rows.add(new Row(Bytes.ofLong(i).toArray(), value));
         }
         return rows;
+    }
+
+    private static List<Path> tables(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".sst")).toList();
+        }
+    }
+
+    @Test
+    void smallFilesAreMergedWithoutRewritingALargerNeighbour(@TempDir Path directory) throws IOException {
+        Path live = directory.resolve("live");
+        StateDatabase database = StateDatabase.open(live, new Untuned());
+        try {
+            database.write(A, twoMebibytes());
+            database.capture(directory.resolve("first"), false);
+            List<Path> large = tables(live);
+            List<byte[]> keys = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                keys.add(Bytes.ofLong(1_000 + i).toArray());
+                database.write(A, List.of(new Row(keys.get(i), keys.get(i))));
+                database.capture(directory.resolve("captured-" + i), false);
+            }
+            // A merge that meets a compaction is left to the next capture.
+            for (int i = 0; i < 100 && tables(live).size() > 14; i++) {
+                database.capture(directory.resolve("again-" + i), false);
+                LockSupport.parkNanos(20_000_000);
+            }
+            assertThat(tables(live)).hasSizeLessThanOrEqualTo(14).containsAll(large);
+            keys.forEach(key -> assertThat(database.get(null, A, key)).isEqualTo(key));
+        } finally {
+            database.close();
+        }
     }
 
     @Test
