@@ -2,14 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.internal.disk.OpenFiles;
 import io.consenso.spi.MemoryBudget;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The limits of a {@link Node}, which all its groups share. */
 public final class NodeOptions {
@@ -17,11 +12,6 @@ public final class NodeOptions {
 
     /** For 10,000 clients and 1,000 peers. */
     private static final int DEFAULT_CONNECTIONS_MAX = 11_000;
-
-    /** The limit that the JVM sets on macOS. */
-    private static final long ASSUMED_FILES_MAX = 10_240;
-
-    private static final Pattern FILES_MAX = Pattern.compile("Max open files +(\\d{1,18}) ");
 
     private final long memoryBytesMax;
     private final int connectionsMax;
@@ -35,7 +25,7 @@ public final class NodeOptions {
 
     /** Returns a builder with the defaults. */
     public static Builder builder() {
-        return new Builder(MemoryBudget.defaultBytes(), connectionsFor(filesMax()));
+        return new Builder(MemoryBudget.defaultBytes(), connectionsFor(OpenFiles.limit()));
     }
 
     /** Returns the defaults. */
@@ -63,18 +53,7 @@ public final class NodeOptions {
     }
 
     static int connectionsFor(long filesMax) {
-        long rest = filesMax - Math.max(512, filesMax / 4);
-        return (int) Math.min(DEFAULT_CONNECTIONS_MAX, Math.max(rest, filesMax / 4));
-    }
-
-    private static long filesMax() {
-        try {
-            Matcher limit =
-                    FILES_MAX.matcher(Files.readString(Path.of("/proc/self/limits"), StandardCharsets.ISO_8859_1));
-            return limit.find() ? Long.parseLong(limit.group(1)) : ASSUMED_FILES_MAX;
-        } catch (IOException | SecurityException e) {
-            return ASSUMED_FILES_MAX;
-        }
+        return (int) Math.min(DEFAULT_CONNECTIONS_MAX, OpenFiles.forConnections(filesMax));
     }
 
     /** Collects settings. Each one that is not set keeps its default. */

@@ -225,7 +225,8 @@ public final class RocksOptions {
 
         /**
          * Sets about how many table files all {@code RocksStateMachine}s of the node keep open. Each may keep 12, whatever
-         * is set here, and at most about 500. Default: 2,048.
+         * is set here, and at most about 500. They keep fewer if the limit of the process on open files is low.
+         * Default: 2,048.
          */
         public Builder stateFilesMax(int files) {
             stateFilesMax = files;

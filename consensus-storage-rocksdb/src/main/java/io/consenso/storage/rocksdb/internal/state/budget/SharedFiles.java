@@ -2,13 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.budget;
 
+import io.consenso.ForeignText;
+import io.consenso.internal.disk.OpenFiles;
+import io.consenso.storage.rocksdb.internal.file.Logging;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.Logger;
 
 /**
  * Limits the table files that several databases keep open. All get the same limit, the highest one with which their files
- * fit. So small databases leave their part to large ones. Thread-safe.
+ * fit. So small databases leave their part to large ones. All their files must also fit into the part of the process's
+ * limit that connections leave. Thread-safe.
  */
 public final class SharedFiles {
     /** The highest value of {@code max_open_files}. */
@@ -20,15 +25,28 @@ public final class SharedFiles {
     /** RocksDB accepts no lower value. */
     private static final int LIMIT_MIN = 20;
 
+    /** About how many files a database keeps open beside its tables. */
+    private static final int FILES_PER_DATABASE = 7;
+
+    /** For the JVM, the log and the snapshots. */
+    private static final int FILES_OF_PROCESS = 128;
+
+    private static final Logger LOG = ForeignText.logger(Logging.STATE_NAME);
+
     private final int filesMax;
+    private final long processLimit;
+
+    /** Guarded by this. */
+    private boolean hasWarned;
 
     /** Guarded by this. */
     private final Map<Runnable, Integer> counts = new HashMap<>();
 
     private volatile int limit = LIMIT_MAX;
 
-    SharedFiles(int filesMax) {
+    SharedFiles(int filesMax, long processLimit) {
         this.filesMax = filesMax;
+        this.processLimit = processLimit;
     }
 
     /** Returns the value of {@code max_open_files} for each database. */
@@ -61,9 +79,21 @@ public final class SharedFiles {
      * of the limit writes a file in each affected database.
      */
     private int highestLimit() {
+        long room = processLimit
+                - OpenFiles.forConnections(processLimit)
+                - FILES_OF_PROCESS
+                - (long) FILES_PER_DATABASE * counts.size();
         int tried = LIMIT_MAX;
-        while (tried > LIMIT_MIN && openFiles(tried) > filesMax) {
+        while (tried > LIMIT_MIN && openFiles(tried) > Math.min(filesMax, room)) {
             tried = Math.max(LIMIT_MIN, tried / 2);
+        }
+        if (openFiles(tried) > room && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "The limit of {} open files is low for {} states in RocksDB. A replica halts if it cannot open a"
+                            + " file, so raise ulimit -n",
+                    processLimit,
+                    counts.size());
         }
         return tried;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.budget;
 
+import io.consenso.internal.disk.OpenFiles;
 import io.consenso.storage.rocksdb.RocksOptions;
 import java.io.Closeable;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ public record StateBudget(SharedMemory memory, SharedFiles files) {
 
     private static StateBudget of(RocksOptions options) {
         long bytes = options.stateMemoryBytes();
-        return new StateBudget(new SharedMemory(bytes, bytes / 7 * 2), new SharedFiles(options.stateFilesMax()));
+        return new StateBudget(
+                new SharedMemory(bytes, bytes / 7 * 2), new SharedFiles(options.stateFilesMax(), OpenFiles.limit()));
     }
 
     /** Gives the states below this directory a budget, until the result is closed. */
