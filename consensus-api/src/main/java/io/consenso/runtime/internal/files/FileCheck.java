@@ -18,13 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Looks after the files of the newest snapshot, in short steps on one lane. Reads them to find damage, for a hundredth of
- * the time. Asks for a new snapshot if they are damaged, or if they keep much space that the state has given up.
+ * Looks after the files of the newest snapshot, in short steps on one lane. Reads them to find damage. All groups
+ * of a node together read for a hundredth of the time. Asks for a new snapshot if the files are damaged, or if they keep
+ * much space that the state has given up.
  *
  * <p>The runtime also checks the files before it sends them. A start checks all lengths, the files that it copies, and
  * 4 MiB of the others. It reads everything only after a halt, after damage was found, or if {@code open} throws.
@@ -50,6 +52,7 @@ public final class FileCheck {
     private final DirectoryStore store;
     private final Host host;
     private final Host.Lane lane;
+    private final LongUnaryOperator reservePause;
     private final Supplier<Future<?>> takeSnapshot;
     private final Consumer<String> onStateDamaged;
     private final long intervalNanos;
@@ -67,17 +70,20 @@ public final class FileCheck {
     /**
      * Creates the check. It is idle until {@link #start}.
      *
+     * @param reservePause appends a pause to those of the other groups, and returns the nanoseconds until it begins
      * @param onStateDamaged learns that the state shares a damaged file, so the snapshot of a peer must replace it
      */
     public FileCheck(
             DirectoryStore store,
             Host host,
             Host.Lane lane,
+            LongUnaryOperator reservePause,
             Supplier<Future<?>> takeSnapshot,
             Consumer<String> onStateDamaged) {
         this.store = store;
         this.host = host;
         this.lane = lane;
+        this.reservePause = reservePause;
         this.takeSnapshot = takeSnapshot;
         this.onStateDamaged = onStateDamaged;
         intervalNanos = TimeUnit.NANOSECONDS.convert(store.files().disk().checkInterval());
@@ -183,7 +189,8 @@ public final class FileCheck {
             unread.remove();
             reading = null;
         }
-        after(Math.max(PAUSE_NANOS_MIN, PAUSE_PER_READ * (host.nanoTime() - start)), FileCheck::step);
+        long pause = Math.max(PAUSE_NANOS_MIN, PAUSE_PER_READ * (host.nanoTime() - start));
+        after(reservePause.applyAsLong(pause) + pause, FileCheck::step);
     }
 
     /** Returns whether a part of the file is left. */

@@ -27,6 +27,8 @@ public final class NodeResources {
     private final OptionMemory optionMemory;
     private final FeedBudget feeds;
     private final SharedArchives archives;
+    private final SharedPace fileChecks;
+    private final SharedPace timedSnapshots;
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
     private final AtomicInteger waitingLeaders = new AtomicInteger();
@@ -50,6 +52,8 @@ public final class NodeResources {
         clientMemory = new ClientMemory(budget);
         optionMemory = new OptionMemory(budget);
         archives = new SharedArchives(host);
+        fileChecks = new SharedPace(host);
+        timedSnapshots = new SharedPace(host);
         feeds = FeedBudget.of(budget.bytesMax());
         snapshotBandwidth = snapshotBytesPerSecond.isPresent()
                 ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
@@ -86,6 +90,16 @@ public final class NodeResources {
 
     public SharedArchives archives() {
         return archives;
+    }
+
+    /** Returns the pace at which all groups together read their files to find damage. */
+    public SharedPace fileChecks() {
+        return fileChecks;
+    }
+
+    /** Returns the pace of the snapshots that are due only because their interval is over. */
+    public SharedPace timedSnapshots() {
+        return timedSnapshots;
     }
 
     public FeedBudget feeds() {

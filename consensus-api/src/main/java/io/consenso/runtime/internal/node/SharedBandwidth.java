@@ -11,20 +11,16 @@ import io.consenso.spi.Host;
 public final class SharedBandwidth {
     private static final int PORTIONS_PER_SECOND = 256;
 
-    private final Host host;
+    private final SharedPace pace;
     private final long bytesPerSecond;
     private final long portionBytes;
     private final long portionNanos;
 
-    /** Guarded by this. */
-    private long nextAtNanos;
-
     SharedBandwidth(Host host, long bytesPerSecond) {
-        this.host = host;
+        pace = new SharedPace(host);
         this.bytesPerSecond = bytesPerSecond;
         portionBytes = Math.max(1, bytesPerSecond / PORTIONS_PER_SECOND);
         portionNanos = (long) Math.ceil(1e9 * (double) portionBytes / (double) bytesPerSecond);
-        nextAtNanos = host.nanoTime();
     }
 
     public long bytesPerSecond() {
@@ -36,10 +32,7 @@ public final class SharedBandwidth {
     }
 
     /** Reserves a portion. Returns the time until it may be used, in nanoseconds. */
-    public synchronized long reserve() {
-        long now = host.nanoTime();
-        long delay = Math.max(0, nextAtNanos - now);
-        nextAtNanos = now + delay + portionNanos;
-        return delay;
+    public long reserve() {
+        return pace.reserve(portionNanos);
     }
 }

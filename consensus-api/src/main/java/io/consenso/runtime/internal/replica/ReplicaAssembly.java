@@ -27,6 +27,7 @@ import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotPolicy;
+import io.consenso.runtime.internal.snapshot.SnapshotWriter;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.spi.Host;
 import io.consenso.spi.Log;
@@ -223,12 +224,12 @@ final class ReplicaAssembly {
     }
 
     /**
-     * Takes a snapshot, so that the next build need not apply the log. If it is abandoned while it runs, returns a future for
-     * its end.
+     * Takes a snapshot, so that the next build need not apply the log. If this or a periodic snapshot is abandoned
+     * while it runs, returns a future for its end.
      */
     Optional<CompletableFuture<?>> takeLastSnapshot(CloseWait wait) {
         if (!mayTakeLastSnapshot(wait)) {
-            return Optional.empty();
+            return endPeriodicSnapshot(wait);
         }
         LastSnapshot last = new LastSnapshot();
         snapshots.takeLast(last);
@@ -237,10 +238,21 @@ final class ReplicaAssembly {
         }
         LOG.info("{}: stops without a new snapshot, which takes too long", context.name());
         if (last.tryClaim()) {
-            return Optional.empty();
+            return endPeriodicSnapshot(wait);
         }
         snapshots.writer().abandon();
         return Optional.of(last.ended());
+    }
+
+    /** Gives a periodic snapshot the time that is left for snapshots, and then abandons it. */
+    private Optional<CompletableFuture<?>> endPeriodicSnapshot(CloseWait wait) {
+        SnapshotWriter writer = snapshots.writer();
+        if (!writer.periodicEnded().isDone() && wait.hasTimeForSnapshot()) {
+            wait.awaitSnapshot(writer.periodicEnded());
+        }
+        writer.abandonPeriodic();
+        CompletableFuture<?> ended = writer.periodicEnded();
+        return ended.isDone() ? Optional.empty() : Optional.of(ended);
     }
 
     /** Takes the last two steps. */

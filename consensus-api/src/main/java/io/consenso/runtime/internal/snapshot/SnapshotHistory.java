@@ -6,12 +6,18 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.node.SharedPace;
 import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Extent;
 import io.consenso.runtime.internal.snapshot.SnapshotPolicy.Reason;
 import java.time.Duration;
 
 /** Remembers what {@link SnapshotPolicy} and {@link LogRetention} must know of earlier snapshots. Apply lane only. */
 final class SnapshotHistory {
+    /** A turn takes 2 s of an hour, and the same share of a shorter interval. */
+    private static final int TURNS_PER_INTERVAL = 1_800;
+
+    private static final long TURN_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
     private final Backoff retry = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(10));
     private SnapshotPolicy policy;
     private Marks marks = new Marks(Extent.NONE, Extent.NONE);
@@ -25,6 +31,7 @@ final class SnapshotHistory {
     private boolean isInProgress;
     private boolean hasFailed;
     private boolean isEarly;
+    private boolean hasTurn;
 
     /** The positions of the last captured state, and of the same or an older one after which peers may need the log. */
     private record Marks(Extent captured, Extent keptFrom) {}
@@ -50,9 +57,23 @@ final class SnapshotHistory {
         advisedIndex = index;
     }
 
+    /**
+     * Extends an interval that is over until the turn of this group, so that the groups of a node do not take their
+     * snapshots at once. If the turns take over a quarter of the interval, further groups share them.
+     */
+    void awaitTurn(SharedPace pace, long appliedIndex, long nowNanos) {
+        if (!hasTurn && !isInProgress && !hasFailed && hasNewEntries(appliedIndex) && isIntervalOver(nowNanos)) {
+            hasTurn = true;
+            long interval = policy.intervalNanos();
+            long delay = pace.reserve(Math.min(TURN_NANOS_MAX, interval / TURNS_PER_INTERVAL));
+            sinceNanos = nowNanos - interval + delay % Math.max(1, interval / 4);
+        }
+    }
+
     /** Records that a snapshot begins, and returns which log stays before it. */
     LogRetention begin(Reason reason, Extent at, boolean isServed, long nowNanos) {
         isInProgress = true;
+        hasTurn = false;
         isEarly = reason == Reason.ADVICE || (reason == Reason.RETRY && isEarly);
         sinceNanos = nowNanos;
         lengths = lengths.and(at.index(), at.bytes());
@@ -84,6 +105,7 @@ final class SnapshotHistory {
 
     void restored(Extent at, long nowNanos) {
         advisedIndex = 0;
+        hasTurn = false;
         lengths = LogLengths.EMPTY.and(at.index(), at.bytes());
         marks = new Marks(at, at);
         marksBefore = marks;

@@ -40,7 +40,12 @@ public final class SnapshotWriter {
     private final Callbacks callbacks;
     private final HealthProblems problems;
     private final BooleanSupplier mayReplace;
-    private volatile boolean isAbandoned;
+    private volatile boolean abandonsAll;
+    private volatile boolean abandonsPeriodic;
+    private volatile CompletableFuture<?> periodicEnded = CompletableFuture.completedFuture(true);
+
+    /** Describes the snapshot in progress. Used by the lane only. */
+    private boolean isPeriodic;
 
     /** What a snapshot contains besides the state machine. */
     record Header(SnapshotHeader fields, HeaderWriter writer) {}
@@ -68,6 +73,7 @@ public final class SnapshotWriter {
      * {@code onStored}, because the fetched one is reported after it is restored.
      *
      * @param checkpoints completed with the newest snapshot after this one is written; failed if writing fails
+     * @param hasCaller whether it was asked for by {@code checkpoint()}; all other snapshots count as periodic
      * @param onStored called before the checkpoints are completed, if this snapshot was stored
      * @param onFinished called last, with this or a newer snapshot if it is durable
      */
@@ -76,9 +82,15 @@ public final class SnapshotWriter {
             Header header,
             ReplicatedState.Snapshot state,
             List<CompletableFuture<SnapshotMeta>> checkpoints,
+            boolean hasCaller,
             Consumer<SnapshotMeta> onStored,
             Consumer<Optional<SnapshotStore.Stored>> onFinished) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        if (!hasCaller) {
+            periodicEnded = ended;
+        }
         lane.execute(() -> {
+            isPeriodic = !hasCaller;
             Optional<SnapshotStore.Stored> durable = Optional.empty();
             try {
                 if (writeNow(meta, header, state)) {
@@ -92,28 +104,43 @@ public final class SnapshotWriter {
                 boolean isEmpty = t instanceof NonEmptySnapshot.EmptyException;
                 if (isEmpty) {
                     LOG.info("{}: stops without a snapshot, because the state machine has written nothing", name);
-                } else if (!isAbandoned) {
+                } else if (!isAbandoned()) {
                     LOG.warn("{}: writing the snapshot at {} failed; retrying later", name, meta.index(), t);
                     problems.report(HealthProblems.Kind.SNAPSHOT_FAILS, explain(t));
                 }
-                Throwable failure = isAbandoned || isEmpty ? ReplicaContext.closedFault() : t;
+                Throwable failure = isAbandoned() || isEmpty ? ReplicaContext.closedFault() : t;
                 checkpoints.forEach(future -> callbacks.fail(future, failure));
             } finally {
                 header.writer().close();
                 release(state);
                 store.tidyLater(lane);
                 onFinished.accept(durable);
+                ended.complete(true);
             }
         });
     }
 
     /** Ends the snapshot in progress at its next buffer or file, and discards it. For a replica that closes. Any thread. */
     public void abandon() {
-        isAbandoned = true;
+        abandonsAll = true;
+    }
+
+    /** Abandons the current and all later snapshots, except those that a caller has asked for. Any thread. */
+    public void abandonPeriodic() {
+        abandonsPeriodic = true;
+    }
+
+    /** Returns a future that is done unless a periodic snapshot is being written. Any thread. */
+    public CompletableFuture<?> periodicEnded() {
+        return periodicEnded;
+    }
+
+    private boolean isAbandoned() {
+        return abandonsAll || (abandonsPeriodic && isPeriodic);
     }
 
     private void requireWanted() throws IOException {
-        if (isAbandoned) {
+        if (isAbandoned()) {
             throw new IOException("the snapshot is abandoned, because the replica closes");
         } else if (!mayReplace.getAsBoolean()) {
             // The seals for the last entries arrive after the capture.

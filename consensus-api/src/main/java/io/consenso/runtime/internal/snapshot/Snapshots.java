@@ -89,7 +89,12 @@ public final class Snapshots {
         transfer = new SnapshotTransfer(loop, store, writing, transferring, this::onFetched, this::onFetchFailed);
         fileCheck = store.directories()
                 .map(directories -> new FileCheck(
-                        directories, host, transferring, this::checkpoint, cause -> stateDamaged.accept(cause)));
+                        directories,
+                        host,
+                        transferring,
+                        context.node().fileChecks()::reserve,
+                        this::replaceFiles,
+                        cause -> stateDamaged.accept(cause)));
         capture = new StateCapture(loop, current, apply, this, trust, check, events);
         installation = new Installation(loop, apply, requests, store, capture, check);
         compaction = new Compaction(loop, current, this, trust);
@@ -201,6 +206,14 @@ public final class Snapshots {
         return future;
     }
 
+    /** Takes a snapshot for which no caller waits, so a replica that closes may give it up. */
+    private CompletableFuture<SnapshotMeta> replaceFiles() {
+        CompletableFuture<SnapshotMeta> future = new CompletableFuture<>();
+        context.callbacks().failAfter(CHECKPOINT_TIMEOUT, future);
+        request(future);
+        return future;
+    }
+
     /** The apply lane cannot fail them while its callback closes the replica, and no timer is left after that. */
     private void failCheckpoints() {
         for (var future = checkpoints.poll(); future != null; future = checkpoints.poll()) {
@@ -242,6 +255,7 @@ public final class Snapshots {
                 header,
                 state,
                 waiting,
+                waiting.stream().anyMatch(checkpoints::contains),
                 written -> onWritten(written, kept),
                 durable -> apply.lane().execute(() -> capture.finished(durable)));
     }

@@ -212,6 +212,7 @@ final class StateCapture implements StatePart {
         } else {
             discardUnwritten();
         }
+        history.awaitTurn(context.node().timedSnapshots(), apply.appliedIndex(), host.nanoTime());
         Reason reason = SnapshotPolicy.reason(this::is);
         Decision decision = SnapshotPolicy.decide(reason, this::is);
         if (last != null) {

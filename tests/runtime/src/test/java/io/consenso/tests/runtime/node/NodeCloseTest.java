@@ -41,12 +41,16 @@ class NodeCloseTest extends EngineTest {
     }
 
     private List<Replica> start(boolean snapshots, Runnable onClosed) {
+        return start(ReplicaOptions.builder().snapshotOnClose(snapshots), onClosed);
+    }
+
+    private List<Replica> start(ReplicaOptions.Builder options, Runnable onClosed) {
         List<Replica> replicas = new ArrayList<>();
         for (int i = 0; i < GROUPS; i++) {
             Replica.Builder builder = node.replica("g" + i)
                     .engine(engine())
                     .stateMachine(new HookedMachine(hooks))
-                    .options(ReplicaOptions.builder().snapshotOnClose(snapshots).build())
+                    .options(options.build())
                     .listener(new ReplicaListener() {
                         @Override
                         public void onClosed() {
@@ -120,6 +124,38 @@ class NodeCloseTest extends EngineTest {
         });
         simulation.run(SECOND);
         assertThat(close()).isLessThan(SECOND.multipliedBy(4));
+    }
+
+    private void closeWhilePeriodicSnapshotsHang(boolean snapshotOnClose) throws IOException {
+        hooks.writing = () -> process.takes(Duration.ofMinutes(5));
+        var options = ReplicaOptions.builder().snapshotEvery(1_000, 1 << 20, SECOND);
+        start(options.snapshotOnClose(snapshotOnClose), () -> {});
+        assertThat(hooks.snapshots).isEqualTo(GROUPS);
+        assertThat(close()).isLessThan(SECOND.multipliedBy(8));
+        // The storage stays open for the snapshots that still write.
+        assertThat(node.groups()).hasSize(GROUPS);
+        simulation.run(Duration.ofMinutes(6));
+        assertThat(heard).isEqualTo(GROUPS);
+    }
+
+    @Test
+    void periodicSnapshotsAreGivenUp() throws IOException {
+        closeWhilePeriodicSnapshotsHang(true);
+    }
+
+    @Test
+    void periodicSnapshotsAreGivenUpWithoutASnapshotOnClose() throws IOException {
+        closeWhilePeriodicSnapshotsHang(false);
+    }
+
+    @Test
+    void aCheckpointThatHasBegunIsFinished() throws IOException {
+        Replica replica = start(false, () -> {}).get(0);
+        hooks.writing = () -> process.takes(Duration.ofMinutes(1));
+        var checkpoint = replica.checkpoint();
+        simulation.run(SECOND);
+        close();
+        assertThat(checkpoint).isCompleted();
     }
 
     @Test
