@@ -244,6 +244,7 @@ public final class Snapshots {
     }
 
     /** Writes a captured state, and then lets the engine compact the log. */
+    @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
     void write(
             SnapshotMeta meta,
             LogRetention kept,
