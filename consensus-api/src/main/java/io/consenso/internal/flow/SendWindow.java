@@ -190,8 +190,9 @@ final class SendWindow {
     }
 
     long byteRoom() {
-        // It grows by up to a half, until half of the timeout is over. Later, more bytes would only be late.
-        double stretch = 1 + (double) Math.min(waitedNanos, leftNanos) / (double) (waitedNanos + leftNanos);
+        // It grows by up to a half, but only while an answer can still come in time. More bytes would then only be late.
+        long spareNanos = Math.max(0, leftNanos - last.nanos());
+        double stretch = 1 + (double) Math.min(waitedNanos, spareNanos) / (double) (waitedNanos + leftNanos);
         return byteLimit.room(sentBytes - answeredBytes, commands(), stretch, isCostHidden);
     }
 

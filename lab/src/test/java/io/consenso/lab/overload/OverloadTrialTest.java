@@ -35,6 +35,7 @@ final class OverloadTrialTest {
         "RAFT, 1154, a narrow link loses appends",
         "RAFT, 1811, several senders are far apart",
         "RAFT, 800391, a quick answer follows slow ones on a slow disk",
+        "RAFT, 800743, followers send to a slow disk across regions",
         "RAFT, 2328, distant senders share a slow state machine",
         "PAXOS, 2445, two followers begin together on a narrow link",
         "PAXOS, 5614, a steady load has aged in the queues of its clients",
