@@ -56,6 +56,7 @@ import org.slf4j.Logger;
  * STORAGE                     cluster, peer, storage id and incarnation, as text
  * LOCK, OWNER-&lt;number&gt;        lock and socket that refuse other processes while the storage is open
  * MARK                        sequence number of the last acknowledged write
+ * USE-RESERVE                 request of an operator to release half of the reserve, until the storage has seen it
  * log/journal/                journal
  * log/rocksdb/                RocksDB
  * snapshots/&lt;n&gt;-&lt;group&gt;/      snapshots of one group, and its state if that is in files
@@ -123,7 +124,8 @@ public final class RocksStorage implements Storage {
         groups = new GroupRegistry(directory, identity.storageId(), table, writer, budget, resources);
         groups.load();
         advisor = new CompactionAdvisor(budget, pool, journal, groups.all());
-        resources.add(StateBudget.register(directory, options));
+        resources.add(StateBudget.register(directory, options, budget));
+        budget.acceptReleases(directory);
         reclaimer = resources.add(
                 new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
         reclaimer.start();

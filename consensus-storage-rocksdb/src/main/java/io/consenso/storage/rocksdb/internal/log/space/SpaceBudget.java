@@ -8,9 +8,11 @@ import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.UnusableStorageException;
 import io.consenso.storage.rocksdb.internal.file.Logging;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
+import io.consenso.storage.rocksdb.internal.file.SharedVolume;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -19,6 +21,7 @@ import org.slf4j.Logger;
  * <ul>
  *   <li>The <i>reserve</i> is an eighth of the volume, or {@code RocksOptions.freeBytesMin}. With less free space,
  *       commands are refused. Commands in progress may use one half of it, and steps that free space all of it.
+ *   <li>States in RocksDB <i>claim</i> the space for their flushes and compactions, which does not count as free.
  *   <li>The journal gets a quarter of the volume, up to {@code RocksOptions.journalBytesMax}.
  *   <li>Space is <i>short</i> when the logs take more than is free above the reserve. Until then, RocksDB has room to
  *       rewrite all its tables. From then on, the {@code Reclaimer} frees space.
@@ -27,7 +30,7 @@ import org.slf4j.Logger;
  * <p>Each start takes one block of the journal, and the storage keeps a sixty-fourth of a file for that. So with the
  * default options, a node starts at least 15 times on a disk that stays full.
  */
-public final class SpaceBudget {
+public final class SpaceBudget implements SharedVolume {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
     private static final long MIB = 1L << 20;
 
@@ -54,6 +57,9 @@ public final class SpaceBudget {
     private final long segmentBytes;
     private volatile long totalBytes;
     private volatile long claimedBytes;
+    private volatile long stateClaimBytes;
+    private volatile Pressure pressure = Pressure.NONE;
+    private @Nullable ReserveRelease release;
     private volatile boolean isEnough = true;
     private volatile long measuredAtNanos = System.nanoTime() - VALID_NANOS;
 
@@ -113,13 +119,44 @@ public final class SpaceBudget {
         return new DiskReserve(Math.max(reserveBytes(), 2 * segmentBytes), volume.freeBytes());
     }
 
+    @Override
+    public long totalBytes() {
+        return totalBytes;
+    }
+
+    @Override
     public long freeBytes() {
         return volume.freeBytes().getAsLong();
     }
 
+    /** Returns the free space without what the states claim. It may be negative. */
+    long unclaimedBytes() {
+        return freeBytes() - stateClaimBytes;
+    }
+
+    @Override
+    public long floorBytes() {
+        return Math.max(Math.min(reserveBytes(), totalBytes / 8) / 4, segmentBytes);
+    }
+
+    @Override
+    public void claimForStates(long bytes) {
+        stateClaimBytes = bytes;
+    }
+
+    @Override
+    public Pressure pressure() {
+        return pressure;
+    }
+
+    /** Looks for the requests of an operator in this directory from now on; see {@link ReserveRelease}. */
+    public synchronized void acceptReleases(Path directory) {
+        release = new ReserveRelease(name, directory);
+    }
+
     /** Returns whether space would be short if the logs took so many bytes, and so many more were written. */
     public boolean isShort(long logBytes, long moreBytes) {
-        return freeBytes() - moreBytes - logBytes < reserveBytes();
+        return unclaimedBytes() - moreBytes - logBytes < reserveBytes();
     }
 
     /** What a step does to the free space in the end. */
@@ -165,8 +202,9 @@ public final class SpaceBudget {
     /** Returns whether enough space is free for commands now. Logs each change. */
     public synchronized boolean measure() {
         totalBytes = volume.totalBytes().getAsLong();
-        long free = Math.max(0, freeBytes() - claimedBytes);
-        long reserve = reserveBytes();
+        long free = Math.max(0, unclaimedBytes() - claimedBytes);
+        long reserve = release == null ? reserveBytes() : release.update(reserveBytes(), free);
+        pressure = pressureAt(free);
         if (isEnough && free < reserve) {
             isEnough = false;
             LOG.warn(
@@ -180,6 +218,13 @@ public final class SpaceBudget {
         }
         measuredAtNanos = System.nanoTime();
         return isEnough;
+    }
+
+    private Pressure pressureAt(long free) {
+        if (release != null && release.isRecent()) {
+            return release.isActive() ? Pressure.URGENT : Pressure.SHORT;
+        }
+        return free / 2 < Math.max(reserveBytes(), stateClaimBytes) ? Pressure.SHORT : Pressure.NONE;
     }
 
     private static String show(long bytes) {

@@ -4,9 +4,11 @@ package io.consenso.storage.rocksdb.internal.state.budget;
 
 import io.consenso.internal.disk.OpenFiles;
 import io.consenso.storage.rocksdb.RocksOptions;
+import io.consenso.storage.rocksdb.internal.file.SharedVolume;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -15,20 +17,22 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>The threads for flushes and compactions are those of RocksDB's default environment, which the whole process shares.
  */
-public record StateBudget(SharedMemory memory, SharedFiles files) {
+public record StateBudget(SharedMemory memory, SharedFiles files, Optional<SharedSpace> space) {
     private static final Map<Path, StateBudget> OF_STORAGE = new ConcurrentHashMap<>();
-    private static final StateBudget OF_OTHERS = of(RocksOptions.defaults());
+    private static final StateBudget OF_OTHERS = of(RocksOptions.defaults(), Optional.empty());
 
-    private static StateBudget of(RocksOptions options) {
+    private static StateBudget of(RocksOptions options, Optional<SharedSpace> space) {
         long bytes = options.stateMemoryBytes();
         return new StateBudget(
-                new SharedMemory(bytes, bytes / 7 * 2), new SharedFiles(options.stateFilesMax(), OpenFiles.limit()));
+                new SharedMemory(bytes, bytes / 7 * 2),
+                new SharedFiles(options.stateFilesMax(), OpenFiles.limit()),
+                space);
     }
 
     /** Gives the states below this directory a budget, until the result is closed. */
-    public static Closeable register(Path storage, RocksOptions options) {
+    public static Closeable register(Path storage, RocksOptions options, SharedVolume volume) {
         Path key = storage.toAbsolutePath().normalize();
-        StateBudget budget = of(options);
+        StateBudget budget = of(options, Optional.of(new SharedSpace(volume)));
         OF_STORAGE.put(key, budget);
         return () -> OF_STORAGE.remove(key, budget);
     }

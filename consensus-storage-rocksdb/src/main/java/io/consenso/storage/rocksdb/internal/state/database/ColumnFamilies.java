@@ -177,6 +177,12 @@ public final class ColumnFamilies {
         pinned.put(snapshot, current);
     }
 
+    /** Does the same for any thread, and returns the families. */
+    synchronized List<ColumnFamilyHandle> pinHandles(ReadOptions holder) {
+        pin(holder);
+        return of(holder).values().stream().map(Family::handle).toList();
+    }
+
     /** Releases the families that {@link #pin} has kept for a snapshot. Any thread may call it. */
     void unpin(ReadOptions snapshot) {
         pinned.remove(snapshot);

@@ -7,6 +7,7 @@ import io.consenso.storage.rocksdb.internal.file.TableFormat;
 import io.consenso.storage.rocksdb.internal.state.budget.MemtableLimit;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedFiles;
 import io.consenso.storage.rocksdb.internal.state.budget.SharedMemory;
+import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
 import io.consenso.storage.rocksdb.internal.state.budget.StateBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,7 @@ import org.rocksdb.InfoLogLevel;
 final class NativeSettings implements AutoCloseable {
     private static final long MIB = 1L << 20;
     private static final long BUFFER_STEP_BYTES = 4 << 10;
+    private static final long FILE_BYTES_MAX = 32 * MIB;
 
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
     private final Tuning tuning;
@@ -42,6 +44,11 @@ final class NativeSettings implements AutoCloseable {
     private final SharedBytes.Account buffer;
     private final BloomFilter filter;
     private final PlainTables plainTables = new PlainTables();
+    private final Optional<SharedSpace> space;
+
+    /** The size of a file, and the unit of the levels. It shrinks with the volume, so that compactions fit there. */
+    private final long fileBytes;
+
     private int fileLimit;
     private boolean limitsOwnMemtables;
     private boolean limitsOwnFiles;
@@ -51,6 +58,9 @@ final class NativeSettings implements AutoCloseable {
         this.directory = directory;
         StateBudget budget = StateBudget.find(directory);
         files = budget.files();
+        space = budget.space();
+        long volumeBytes = space.map(SharedSpace::volumeBytes).orElse(Long.MAX_VALUE);
+        fileBytes = Math.max(MIB, Math.min(FILE_BYTES_MAX, volumeBytes / 256));
         OptionalLong ownBytes = tuning.ownMemoryBytes();
         memory = ownBytes.isPresent() ? ownMemory(ownBytes.getAsLong()) : budget.memory();
         shared = memory.acquire();
@@ -105,6 +115,22 @@ final class NativeSettings implements AutoCloseable {
     /** Returns what limits the open files, unless the application has set a limit in {@link #database}. */
     Optional<SharedFiles> sharedFiles() {
         return limitsOwnFiles ? Optional.empty() : Optional.of(files);
+    }
+
+    /** Returns what divides the volume, unless the state is outside a storage. */
+    Optional<SharedSpace> sharedSpace() {
+        return space;
+    }
+
+    /** A compaction below the base level needs space for about eleven files, until the next snapshot. */
+    long compactionBytesMax() {
+        return 11 * fileBytes;
+    }
+
+    /** On a small volume, a few large memtables would make level 0 too large for one compaction. */
+    private long memtableBytes() {
+        long bytes = memory.memtableBytesOfOne() / 2;
+        return fileBytes < FILE_BYTES_MAX ? Math.min(bytes, 2 * fileBytes) : bytes;
     }
 
     /** Returns the value of {@code max_open_files} in {@link #database}. */
@@ -165,17 +191,18 @@ final class NativeSettings implements AutoCloseable {
         try (ColumnFamilyOptions hinted = withInsertHints()) {
             options = keep(new TuningCheck.TableOptions(hinted));
         }
-        options.setWriteBufferSize(memory.memtableBytesOfOne() / 2)
+        options.setWriteBufferSize(memtableBytes())
                 // Each table with rows takes at least one block. The default is up to 1 MiB.
                 .setArenaBlockSize(16 << 10)
                 .setMaxWriteBufferNumber(3)
                 .setLevelCompactionDynamicLevelBytes(true)
                 // The files of level 0 are small, and each compaction of them rewrites the whole level below.
-                .setMaxBytesForLevelBase(256 * MIB)
+                .setMaxBytesForLevelBase(8 * fileBytes)
                 .setLevel0FileNumCompactionTrigger(12)
-                // A compaction needs space for about eleven files, until the next snapshot.
-                .setTargetFileSizeBase(32 * MIB)
-                .setMaxCompactionBytes(11 * 32 * MIB)
+                // Held compactions wait for a snapshot, which a stopped write would prevent. Writes still slow down.
+                .setLevel0StopWritesTrigger(100)
+                .setTargetFileSizeBase(fileBytes)
+                .setMaxCompactionBytes(compactionBytesMax())
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(blocks(name));
         String table = ColumnFamilies.tableOf(name);

@@ -74,6 +74,7 @@ public final class StateDatabase {
 
     private final RocksDB db;
     private final StoredRanges ranges;
+    private final DatabaseSpace space;
     private volatile @Nullable IOException failure;
     private boolean isClosed;
     private long uncheckedBytes;
@@ -115,6 +116,8 @@ public final class StateDatabase {
             throw t;
         }
         ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
+        space = new DatabaseSpace(db, families, options);
+        space.attach();
     }
 
     public static StateDatabase open(Path directory, Tuning tuning) throws IOException {
@@ -448,6 +451,7 @@ public final class StateDatabase {
             if (!isClosed) {
                 ranges.stop();
                 isClosed = true;
+                space.detach();
                 families.shared().detach();
                 snapshots.keySet().forEach(this::release);
                 db.close();
