@@ -14,6 +14,7 @@ import io.consenso.tests.processes.jobs.ArchiveScenario;
 import io.consenso.tests.processes.jobs.QueueScenario;
 import io.consenso.tests.processes.kv.DamageScenario;
 import io.consenso.tests.processes.kv.FullDiskScenario;
+import io.consenso.tests.processes.kv.GrowingStateScenario;
 import io.consenso.tests.processes.kv.KillScenario;
 import io.consenso.tests.processes.kv.LostMajorityScenario;
 import io.consenso.tests.processes.kv.MachineScenario;
@@ -119,6 +120,8 @@ public final class Smoke implements Callable<Integer> {
                 new MigrationScenario(false),
                 new MigrationScenario(true),
                 new SmallVolumeScenario(),
+                new GrowingStateScenario(0),
+                new GrowingStateScenario(6),
                 new OverloadScenario(),
                 new LedgerKillScenario(),
                 new LedgerMembersScenario(),

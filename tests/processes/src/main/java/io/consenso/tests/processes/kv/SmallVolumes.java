@@ -86,8 +86,13 @@ final class SmallVolumes implements AutoCloseable {
         Files.delete(ballast(directory));
     }
 
+    /** Returns the path under which this process reaches a volume. */
+    Path reach(Path directory) {
+        return Path.of("/proc/" + holder.pid() + "/root" + directory);
+    }
+
     private Path ballast(Path directory) {
-        return Path.of("/proc/" + holder.pid() + "/root" + directory, "ballast");
+        return reach(directory).resolve("ballast");
     }
 
     @Override
