@@ -21,8 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +35,8 @@ import java.util.stream.LongStream;
 /**
  * Rows with random keys and an index fill the volumes of three nodes, until commands are refused for good. The operator
  * releases the reserve, the application deletes half of the rows, and then stores new ones. No replica may halt.
+ *
+ * <p>All nodes must catch up in the end, except one that reports that it has no room to fetch the state beside its own.
  */
 public final class GrowingStateScenario implements Scenario {
     private static final long VOLUME_BYTES = 192 << 20;
@@ -101,7 +103,9 @@ public final class GrowingStateScenario implements Scenario {
 
         void run() throws Exception {
             long albums = fill();
-            print("  rows take %d %% of a volume, and %d %% at the first refusal", share(done), share(doneAtFirstRefusal));
+            print(
+                    "  rows take %d %% of a volume, and %d %% at the first refusal",
+                    share(done), share(doneAtFirstRefusal));
             require(share(done) >= 55, "the rows take too little of the volume");
             Set<Long> unsure = Set.copyOf(waiting);
             requirePhotos(0, PhotoNode.PHOTOS_OF_ALBUM);
@@ -121,7 +125,7 @@ public final class GrowingStateScenario implements Scenario {
                     requirePhotos(album, album < albums && album % 2 == 0 ? 0 : PhotoNode.PHOTOS_OF_ALBUM);
                 }
             }
-            cluster.await("all nodes to apply the same entries", Duration.ofMillis(200), this::haveCaughtUp);
+            cluster.await("the nodes to apply the same entries", Duration.ofMillis(200), this::haveCaughtUp);
         }
 
         /** Returns how many albums were sent. Those that have failed are still waiting. */
@@ -175,19 +179,40 @@ public final class GrowingStateScenario implements Scenario {
         }
 
         private void requirePhotos(long album, long expected) throws InterruptedException, ExecutionException {
-            long found = groups.apply(album).typed(PhotoNode.SCHEMA).query(album).get();
+            long found =
+                    groups.apply(album).typed(PhotoNode.SCHEMA).query(album).get();
             require(found == expected, "album " + album + " has " + found + " photos instead of " + expected);
         }
 
         private boolean haveCaughtUp() throws IOException {
             cluster.requireRunning();
-            Set<String> reports = new HashSet<>();
+            Map<String, String> reports = new LinkedHashMap<>();
+            List<String> withoutRoom = new ArrayList<>();
             for (LocalProcess node : cluster.processes()) {
-                reports.add(node.logLines().stream()
-                        .filter(line -> line.startsWith(PhotoNode.APPLIED))
-                        .reduce(node.id(), (earlier, later) -> later));
+                reports.put(
+                        node.id(),
+                        node.logLines().stream()
+                                .filter(line -> line.startsWith(PhotoNode.APPLIED))
+                                .reduce(node.id(), (earlier, later) -> later));
+                if (ProcessCluster.timesLogged(node, "not enough disk space for the snapshot") > 0) {
+                    withoutRoom.add(node.id());
+                }
             }
-            return reports.size() == 1;
+            if (Set.copyOf(reports.values()).size() == 1) {
+                return true;
+            }
+            for (String behind : withoutRoom) {
+                if (FOUNDERS.stream()
+                                .filter(id -> !id.equals(behind))
+                                .map(reports::get)
+                                .distinct()
+                                .count()
+                        == 1) {
+                    print("  %s is behind, and has had no room to fetch the state", behind);
+                    return true;
+                }
+            }
+            return false;
         }
 
         private static long share(long albums) {

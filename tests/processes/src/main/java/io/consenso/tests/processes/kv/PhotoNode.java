@@ -37,7 +37,8 @@ import java.util.function.Supplier;
 /** A member that stores albums of photos under random keys. It ends as soon as one of its replicas halts. */
 public final class PhotoNode {
     static final String GROUP = "photos";
-    static final Schema<Bytes, Long, Long, Bytes> SCHEMA = Schema.of(Codec.BYTES, Codec.LONG).withQueries(Codec.LONG);
+    static final Schema<Bytes, Long, Long, Bytes> SCHEMA =
+            Schema.of(Codec.BYTES, Codec.LONG).withQueries(Codec.LONG);
     static final int PHOTOS_OF_ALBUM = 64;
     static final int PHOTO_BYTES = 4 << 10;
 
@@ -63,7 +64,8 @@ public final class PhotoNode {
         try (Node node =
                 Node.start(NettyTransport.bind(PeerId.of(args[0]), peers), RocksStorage.at(Path.of(args[2])))) {
             Supplier<Collection<Replica>> replicas = start(node, args);
-            while (replicas.get().stream().allMatch(each -> each.status().fault().isEmpty())) {
+            while (replicas.get().stream()
+                    .allMatch(each -> each.status().fault().isEmpty())) {
                 System.out.println(APPLIED
                         + replicas.get().stream()
                                 .map(each -> each.status().appliedIndex())
