@@ -195,7 +195,9 @@ final class StateCapture implements StatePart {
             case SEAL_LATE -> lateIndex > 0 && trust.awaitsSeal(lateIndex);
             case PEER_CATCHES_UP -> snapshots.server().isServing();
             case PEER_FETCHES -> snapshots.server().isFetched();
-            case STORAGE_WAITS -> snapshots.demand().isUrgent();
+            case STORAGE_WAITS ->
+                snapshots.demand().isUrgent()
+                        || (live.isPresent() && context.space().isLow());
             case UNCHANGED -> apply.changes() <= storedChanges;
             case LARGE -> history.isLarge();
             case UNREADABLE_LOG -> trust.hasUnreadableLog();

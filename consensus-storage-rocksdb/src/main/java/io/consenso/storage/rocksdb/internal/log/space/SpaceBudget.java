@@ -58,6 +58,7 @@ public final class SpaceBudget implements SharedVolume {
     private volatile long totalBytes;
     private volatile long claimedBytes;
     private volatile long stateClaimBytes;
+    private volatile long releasedBytes;
     private volatile Pressure pressure = Pressure.NONE;
     private @Nullable ReserveRelease release;
     private volatile boolean isEnough = true;
@@ -129,8 +130,12 @@ public final class SpaceBudget implements SharedVolume {
         return volume.freeBytes().getAsLong();
     }
 
-    /** Returns the free space without what the states claim. It may be negative. */
-    long unclaimedBytes() {
+    /** Returns what the files of states may take. A release counts, because a fetch can bring the smaller state. */
+    long availableBytes() {
+        return unclaimedBytes() - forSnapshots().bytes() + releasedBytes;
+    }
+
+    private long unclaimedBytes() {
         return freeBytes() - stateClaimBytes;
     }
 
@@ -204,6 +209,7 @@ public final class SpaceBudget implements SharedVolume {
         totalBytes = volume.totalBytes().getAsLong();
         long free = Math.max(0, unclaimedBytes() - claimedBytes);
         long reserve = release == null ? reserveBytes() : release.update(reserveBytes(), free);
+        releasedBytes = reserveBytes() - reserve;
         pressure = pressureAt(free);
         if (isEnough && free < reserve) {
             isEnough = false;

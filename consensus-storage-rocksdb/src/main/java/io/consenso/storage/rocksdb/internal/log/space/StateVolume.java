@@ -38,6 +38,6 @@ public record StateVolume(SpaceBudget budget, Duration checkInterval) implements
 
     @Override
     public long availableBytes() {
-        return budget.unclaimedBytes() - budget.forSnapshots().bytes();
+        return budget.availableBytes();
     }
 }
