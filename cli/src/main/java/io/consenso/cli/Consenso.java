@@ -41,6 +41,7 @@ import picocli.CommandLine.Command;
             EventCommand.Skip.class,
             GroupCommand.RemoveConsumer.class,
             GroupCommand.Snapshot.class,
+            EraseCommand.class,
             GroupCommand.TakeBackup.class,
             VerifyBackupCommand.class,
             RestoreCommand.class,

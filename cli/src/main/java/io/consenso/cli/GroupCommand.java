@@ -76,9 +76,13 @@ abstract class GroupCommand extends RemoteCommand {
 
     /** Runs the task on each partition, and prints the sentences that it returns. Fails if one of the tasks does. */
     int printOutcomes(RemotePartitions partitions, RemotePartitions.Task<String> task) {
+        return printOutcomes(partitions, PARTITIONS_AT_ONCE, task);
+    }
+
+    int printOutcomes(RemotePartitions partitions, int atOnce, RemotePartitions.Task<String> task) {
         Findings done = new Findings();
         Findings failed = new Findings();
-        List<RemotePartitions.Outcome<String>> outcomes = partitions.onEach(PARTITIONS_AT_ONCE, task);
+        List<RemotePartitions.Outcome<String>> outcomes = partitions.onEach(atOnce, task);
         for (RemotePartitions.Outcome<String> outcome : outcomes) {
             outcome.value().ifPresent(sentence -> done.add(outcome.number(), sentence));
             failed.addFailure(outcome);

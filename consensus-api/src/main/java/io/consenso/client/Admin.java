@@ -17,6 +17,7 @@ import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.BackupWriter;
+import io.consenso.runtime.internal.erasure.GroupErasure;
 import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -168,6 +169,12 @@ public final class Admin implements GroupAdmin {
                 FallbackTarget.TO_LEADER,
                 timeout,
                 answer -> EntryCodec.fromProto(answer.reply().getVersion()));
+    }
+
+    @Override
+    public CompletableFuture<Long> eraseDeleted() {
+        return GroupErasure.run(
+                this, (member, request) -> client.call(request, FallbackTarget.to(member), timeout, Calls.Answer::reply));
     }
 
     /** Returns the members that this member knows to differ from the group. */

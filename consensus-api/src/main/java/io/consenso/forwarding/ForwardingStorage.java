@@ -82,6 +82,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void eraseDeleted(String group) throws IOException {
+        storage.eraseDeleted(group);
+    }
+
+    @Override
     public Optional<Path> stateDirectory(String group) {
         return storage.stateDirectory(group);
     }

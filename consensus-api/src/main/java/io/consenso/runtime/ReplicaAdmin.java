@@ -11,6 +11,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.erasure.GroupErasure;
 import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.runtime.internal.wire.ClientFrame;
@@ -79,6 +80,12 @@ public final class ReplicaAdmin implements GroupAdmin {
     @Override
     public CompletableFuture<Version> raiseVersion() {
         return call(ClientFrame.newRequest().setRaiseVersion(true), reply -> EntryCodec.fromProto(reply.getVersion()));
+    }
+
+    @Override
+    public CompletableFuture<Long> eraseDeleted() {
+        return GroupErasure.run(
+                this, (member, request) -> call(request.setForwardTo(member.value()), ClientReply.Builder::build));
     }
 
     private CompletableFuture<Membership> change(Membership requested, boolean isForced) {

@@ -122,6 +122,17 @@ public interface Storage extends Closeable {
     default void reuseGroup(String group, Supplier<Bytes> hardState) throws IOException {}
 
     /**
+     * Removes from all files, durably, the entries that this group's log has dropped, and its replaced snapshots. The node
+     * calls this for {@link io.consenso.GroupAdmin#eraseDeleted}, on any thread and during writes. It may take long.
+     *
+     * @throws IOException if some of that data may remain. The storage stays usable
+     * @throws UnsupportedOperationException by default
+     */
+    default void eraseDeleted(String group) throws IOException {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot erase deleted data");
+    }
+
+    /**
      * Returns a directory for the files of a {@link io.consenso.DiskState}, always the same one for a group. It need not
      * exist yet. Its file system must support hard links. The replica owns its content, and {@link #removeGroup} deletes
      * it. By default, empty, so such a state cannot be used.

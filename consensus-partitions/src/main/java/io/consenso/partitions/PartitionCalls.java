@@ -69,6 +69,16 @@ public interface PartitionCalls {
     }
 
     /**
+     * Calls {@link io.consenso.GroupAdmin#eraseDeleted} for one partition after the other. The future fails at the first one
+     * that does, with a message that names it. It is always safe to repeat the call. A class that wraps partitions must
+     * forward this method.
+     */
+    default CompletableFuture<Void> eraseDeleted() {
+        return CompletableFuture.failedFuture(
+                new ConsensusException.NotSupported(getClass().getName() + " does not implement eraseDeleted()"));
+    }
+
+    /**
      * Returns where the partitions are, according to the directory. The future fails with {@link
      * ConsensusException.NotLeader} if that does not answer within the request timeout.
      */

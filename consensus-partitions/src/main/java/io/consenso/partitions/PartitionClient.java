@@ -104,6 +104,11 @@ public final class PartitionClient implements PartitionCalls, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Void> eraseDeleted() {
+        return router.eraseDeleted();
+    }
+
+    @Override
     public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
         return router.queryAll(query, mode);
     }

@@ -118,6 +118,11 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Void> eraseDeleted() {
+        return running.router().eraseDeleted();
+    }
+
+    @Override
     public CompletableFuture<List<Bytes>> queryAll(Bytes query, ReadMode mode) {
         return running.router().queryAll(query, mode);
     }

@@ -22,6 +22,7 @@ import io.consenso.storage.rocksdb.internal.log.journal.RecoveredJournal;
 import io.consenso.storage.rocksdb.internal.log.journal.SegmentPool;
 import io.consenso.storage.rocksdb.internal.log.maintenance.CompactionAdvisor;
 import io.consenso.storage.rocksdb.internal.log.maintenance.DamageCheck;
+import io.consenso.storage.rocksdb.internal.log.maintenance.LogErasure;
 import io.consenso.storage.rocksdb.internal.log.maintenance.Reclaimer;
 import io.consenso.storage.rocksdb.internal.log.opening.IncarnationStart;
 import io.consenso.storage.rocksdb.internal.log.opening.StorageOpener;
@@ -77,6 +78,7 @@ public final class RocksStorage implements Storage {
     private final LogWriter writer;
     private final GroupRegistry groups;
     private final Reclaimer reclaimer;
+    private final LogErasure erasure;
     private final DamageCheck damageCheck;
     private final CompactionAdvisor advisor;
 
@@ -129,6 +131,7 @@ public final class RocksStorage implements Storage {
         reclaimer = resources.add(
                 new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
         reclaimer.start();
+        erasure = new LogErasure(directory, pool, writer, opened.database(), reclaimer);
         damageCheck = resources.add(new DamageCheck(
                 directory,
                 found.storageId(),
@@ -340,6 +343,13 @@ public final class RocksStorage implements Storage {
     /** Removes a group with a deletion that may be simulated. */
     void removeGroup(String name, GroupRegistry.Deletion deletion) throws IOException {
         groups.remove(name, reclaimer::removed, deletion);
+    }
+
+    /** {@inheritDoc} This rewrites the logs of all groups, because they share their files. */
+    @Override
+    public void eraseDeleted(String name) throws IOException {
+        groups.group(name).snapshots().deleteReplaced();
+        erasure.run();
     }
 
     @Override

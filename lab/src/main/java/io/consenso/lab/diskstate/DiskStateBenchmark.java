@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             QueueCase.class,
             DeletionCase.class,
+            ErasureCase.class,
             FirstLoadCase.class,
             TimersCase.class,
             FeedCase.class,

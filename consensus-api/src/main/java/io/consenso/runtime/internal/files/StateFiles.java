@@ -24,8 +24,8 @@ import org.slf4j.Logger;
  */
 public final class StateFiles {
     private static final Logger LOG = ForeignText.logger(StateFiles.class);
-    private static final String LIVE = "live-";
-    private static final String CAPTURE = "capture-";
+    static final String LIVE = "live-";
+    static final String CAPTURE = "capture-";
 
     private final Path root;
     private final StateDisk disk;

@@ -65,6 +65,9 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
                 replica.raiseVersion()
                         .thenApply(raised -> ClientReply.newBuilder().setVersion(EntryCodec.toProto(raised)));
             case CHECKPOINT -> checkpoint(request.getCheckpoint());
+            case ERASE ->
+                replica.erase(request.getErase())
+                        .thenApply(reply -> ClientReply.newBuilder().setErase(reply));
             case CHECK ->
                 replica.check()
                         .thenApply(index -> ClientReply.newBuilder()

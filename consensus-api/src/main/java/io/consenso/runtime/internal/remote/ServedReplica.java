@@ -18,6 +18,8 @@ import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ConsumerReport;
+import io.consenso.runtime.proto.EraseReply;
+import io.consenso.runtime.proto.EraseRequest;
 import io.consenso.runtime.proto.MemberReport;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +37,9 @@ public interface ServedReplica {
     CompletableFuture<Bytes> query(Bytes query, ReadMode mode, Read.@Nullable Remote remote);
 
     CompletableFuture<SnapshotMeta> checkpoint();
+
+    /** Takes this member's part in an erasure; see {@code GroupErasure}. */
+    CompletableFuture<EraseReply> erase(EraseRequest request);
 
     CompletableFuture<Void> transferLeadership(PeerId to);
 

@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.effects.StateEffects;
+import io.consenso.runtime.internal.erasure.MemberErasure;
 import io.consenso.runtime.internal.feed.ConsumerProposals;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.files.LiveDirectory;
@@ -70,6 +71,7 @@ final class Features {
     final Migrations migrations;
     final CheckRequests checks;
     final Snapshots snapshots;
+    final MemberErasure erasure;
     final RestoredLog restoredLog;
     final Bootstrap bootstrap;
     final ClientNotices clientNotices;
@@ -122,6 +124,7 @@ final class Features {
                     outcomes,
                     check,
                     effects.feed().map(Feed::snapshotEvents));
+            erasure = new MemberErasure(loop, apply, snapshots, effects.timers(), this::archiver, guard::problem);
             var oldest = new OldestVersion(loop, stored, migrations::inEffect, snapshots.compaction());
             initialVersion = new InitialVersion(
                     loop,
@@ -139,6 +142,7 @@ final class Features {
                     effects.consumers(),
                     migrations,
                     check,
+                    erasure,
                     snapshots.capture()));
             snapshots.restoreAtStart(newest);
 

@@ -34,6 +34,7 @@ import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Proposals;
 import io.consenso.runtime.internal.core.request.Read;
+import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;
@@ -48,6 +49,8 @@ import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.ConsumerReport;
+import io.consenso.runtime.proto.EraseReply;
+import io.consenso.runtime.proto.EraseRequest;
 import io.consenso.runtime.proto.MemberReport;
 import io.consenso.spi.Host;
 import io.consenso.spi.Log;
@@ -291,6 +294,11 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public CompletableFuture<SnapshotMeta> checkpoint() {
         return parts.snapshots.checkpoint();
+    }
+
+    @Override
+    public CompletableFuture<EraseReply> erase(EraseRequest request) {
+        return features.erasure.answer(request, () -> query(Reads.BARRIER, ReadMode.LINEARIZABLE, null));
     }
 
     @Override

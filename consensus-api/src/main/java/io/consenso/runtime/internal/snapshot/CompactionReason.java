@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
+
 /** Why entries should be dropped, and for whom they stay nevertheless. A later reason waits for no more than an earlier one. */
 public enum CompactionReason {
     /** A snapshot was due, or the storage has given an advice. */
@@ -10,6 +11,9 @@ public enum CompactionReason {
     FRAME_TOO_LONG(false, true),
     /** The next version of the application would replay the entries with other outcomes. It rises when they are gone. */
     NEW_VERSION(false, true),
+
+    /** An operator erases earlier commands. All members have applied them. */
+    ERASURE(false, true),
     /** A member with an empty disk could replay the commands of an older build at any moment. */
     OLD_COMMANDS(false, false),
     /** The disk is nearly full, or the log is damaged. */

@@ -8,6 +8,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.files.DirectorySnapshot;
 import io.consenso.runtime.internal.files.DirectoryStore;
+import io.consenso.runtime.internal.files.Leftovers;
 import io.consenso.runtime.internal.files.ListedFile;
 import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.files.PinnedSnapshot;
@@ -62,6 +63,11 @@ public final class IntactSnapshots implements SnapshotStore {
 
     Optional<DirectoryStore> directories() {
         return directories;
+    }
+
+    /** Begins to watch the files that the next snapshot replaces, if the state is in files. */
+    public Optional<Leftovers> leftovers() throws IOException {
+        return directories.isPresent() ? Optional.of(new Leftovers(directories.get())) : Optional.empty();
     }
 
     boolean isDamaged() {

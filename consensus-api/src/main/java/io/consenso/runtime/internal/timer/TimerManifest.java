@@ -107,6 +107,14 @@ public final class TimerManifest {
         return false;
     }
 
+    /** Replaces the examples, which may be from timers that are gone, by commands of waiting timers. */
+    public void renewExamples() {
+        examples.clear();
+        try (Stream<Timer> all = timers.all()) {
+            all.limit(SCANNED_MAX).forEachOrdered(timer -> surroundings.call(() -> check(timer, false)));
+        }
+    }
+
     /** Adds the manifest to a header that already has the timers. */
     public void capture(SnapshotHeader.Builder header) {
         if (header.getTimersCount() == 0 && !header.hasDiskTimers()) {

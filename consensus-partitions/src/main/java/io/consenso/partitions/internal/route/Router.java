@@ -145,6 +145,23 @@ public final class Router implements Channel.Handler {
                         .toList()));
     }
 
+    /** Erases one partition after the other, so that a node needs free space for only one. */
+    public CompletableFuture<Void> eraseDeleted() {
+        return layout.call(0, timeout(), CompletableFuture::completedFuture).thenCompose(count -> eraseFrom(0, count));
+    }
+
+    private CompletableFuture<Void> eraseFrom(int partition, int count) {
+        if (partition == count) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return client(partition)
+                .admin()
+                .eraseDeleted()
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new ConsensusException.OutcomeUnknown(
+                        channel.names().group(partition, count) + ": " + ForeignText.reason(failure))))
+                .thenCompose(index -> eraseFrom(partition + 1, count));
+    }
+
     public CompletableFuture<Picture> placement() {
         return placements.begin(Optional.empty());
     }

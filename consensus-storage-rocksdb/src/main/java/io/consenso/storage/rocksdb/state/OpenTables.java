@@ -5,8 +5,10 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.Effects;
 import io.consenso.MigratingState;
+import io.consenso.internal.disk.ErasableState.Step;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
+import io.consenso.storage.rocksdb.internal.state.database.FileRewrite;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the rows, indexes, version and migration of an open {@link RocksStateMachine} in step. One thread uses it. */
@@ -141,6 +144,31 @@ final class OpenTables {
         batch.write();
         database.capture(target, !indexes.isEmpty());
         manifest.write(target, version);
+    }
+
+    /** See {@link ErasableState#erasure}. */
+    List<Step> erasure(LongSupplier availableBytes) {
+        FileRewrite files = database.rewrite();
+        String rewriting = "rewriting the state, which waits for older views";
+        return List.of(
+                new Step("removing the index entries of deleted rows", true, () -> {
+                    if (migration != null) {
+                        throw new IOException("a migration is running; wait for its end");
+                    }
+                    boolean isSwept = indexes.stale().tryFinish();
+                    batch.write();
+                    files.mark();
+                    return isSwept;
+                }),
+                new Step(rewriting, false, () -> files.tryRewriteAll(availableBytes.getAsLong())),
+                // Only now, because reads would have to step over all tombstones.
+                new Step("forgetting deleted keys", true, () -> {
+                    database.forgetTombstoneRanges();
+                    files.mark();
+                    return true;
+                }),
+                new Step(rewriting, false, files::tryRewriteRecords),
+                new Step("deleting the old files of the state", false, files::areOldFilesGone));
     }
 
     MigratingState.Part planPart(int to, int rowsMax) {

@@ -14,6 +14,7 @@ import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.internal.disk.ErasableState;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.disk.TableCodec;
 import io.consenso.internal.metrics.MetricSource;
@@ -291,6 +292,9 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
                     .orElse(DatabaseMetrics.CLOSED)
                     .read(metric);
             return Optional.of(type.cast(metrics));
+        } else if (type == ErasableState.class) {
+            ErasableState erasable = availableBytes -> state().erasure(availableBytes);
+            return Optional.of(type.cast(erasable));
         } else if (type == TableCodec.class) {
             return Optional.of(type.cast(new Table.Rows()));
         } else if (type != MigratingState.class) {

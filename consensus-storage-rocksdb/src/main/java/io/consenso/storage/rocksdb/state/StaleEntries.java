@@ -243,6 +243,13 @@ final class StaleEntries {
         }
     }
 
+    /** Sweeps one more part now. Returns whether no stale entries are left. Call it between commands. */
+    boolean tryFinish() {
+        checks += swept.isEmpty() ? 0 : PART_CHECKS_MIN;
+        sweep();
+        return swept.isEmpty();
+    }
+
     /** Returns null if the index has no stale entries any more. */
     private @Nullable Sweep sweepPart(TableIndex<?, ?, ?> index, Sweep sweep) {
         List<Map.Entry<byte[], byte[]>> part =

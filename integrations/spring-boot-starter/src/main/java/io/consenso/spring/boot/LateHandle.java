@@ -120,6 +120,11 @@ final class LateHandle implements GroupCalls {
         }
 
         @Override
+        public CompletableFuture<Void> eraseDeleted() {
+            return partitions.get().eraseDeleted();
+        }
+
+        @Override
         public void consumeAll(String name, FeedHandler<Bytes> handler) {
             partitions.get().consumeAll(name, handler);
         }

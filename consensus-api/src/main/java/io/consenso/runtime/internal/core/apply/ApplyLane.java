@@ -366,6 +366,11 @@ public final class ApplyLane implements StateRestore {
     }
 
     @Override
+    public Runnable markReplies() {
+        return sessions.markReplies();
+    }
+
+    @Override
     public SnapshotHeader captureHeader() {
         return applier.capture().setLogBytes(appliedBytes).build();
     }

@@ -21,6 +21,9 @@ public interface StateRestore extends StateAccess {
     /** Runs the task when the work in progress has ended, even if the lane closes meanwhile. Any thread. */
     void afterCurrentWork(Runnable task);
 
+    /** Returns a task for this lane that deletes the replies which the sessions store now. */
+    Runnable markReplies();
+
     /** Returns what a snapshot contains besides the state machine. */
     SnapshotHeader captureHeader();
 

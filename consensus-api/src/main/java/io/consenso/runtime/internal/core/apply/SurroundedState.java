@@ -14,6 +14,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
 import io.consenso.internal.calls.Leases;
+import io.consenso.internal.disk.ErasableState;
 import io.consenso.internal.disk.PresumedDiskError;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.disk.RowOffers;
@@ -44,6 +45,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<MigratingState> migrating;
     private final Optional<MetricSource> metrics;
     private final Optional<Leases> leases;
+    private final Optional<ErasableState> erasable;
     private volatile Optional<ReservedRows> reserved = Optional.empty();
     private volatile @Nullable CallInterceptor interceptor;
     private long changes;
@@ -56,6 +58,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
         migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
         metrics = find(MetricSource.class);
         leases = find(Leases.class);
+        erasable = disk.flatMap(files -> find(ErasableState.class));
     }
 
     private <T> Optional<T> find(Class<T> type) {
@@ -64,7 +67,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     /** The state is asked only once, so its features do not change. The {@link ReservedRows} are those of its open files. */
     public <T> Optional<T> feature(Class<T> type) {
-        return Stream.of(disk, views, source, migrating, metrics, leases, reserved)
+        return Stream.of(disk, views, source, migrating, metrics, leases, erasable, reserved)
                 .<Object>flatMap(Optional::stream)
                 .filter(type::isInstance)
                 .map(type::cast)

@@ -250,6 +250,13 @@ public final class Sessions {
         return session.id;
     }
 
+    /** Returns a task that deletes the replies which are stored now, and keeps later ones. */
+    public Runnable markReplies() {
+        Map<Long, Long> marks = new TreeMap<>();
+        holders.forEach(session -> marks.put(session.id, session.lastSequence));
+        return () -> marks.forEach((id, last) -> find(id).ifPresent(session -> session.forgetBelow(last + 1)));
+    }
+
     /** Deletes the stored replies of all sessions. */
     public void forgetReplies() {
         while (!holders.isEmpty()) {

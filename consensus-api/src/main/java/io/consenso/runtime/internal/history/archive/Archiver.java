@@ -354,6 +354,12 @@ public final class Archiver extends LoopTask implements MetricSource {
         return schedule.archived() > 0 ? schedule.archived() : floorAtStart;
     }
 
+    /** Abandons the upload of a snapshot that a newer one has replaced. Returns whether none is left. Any thread. */
+    public boolean tryEndReplacedUpload() {
+        Copiers known = copiers;
+        return known == null || known.snapshots().tryEndReplacedUpload();
+    }
+
     /** Returns what an operator should know. Any thread. */
     public Optional<String> advice() {
         long now = host.nanoTime();

@@ -88,6 +88,10 @@ final class PinnedUpload {
         return failures < FAILURES_MAX && !isClosed;
     }
 
+    boolean isReplaced() {
+        return pinned.isReplaced();
+    }
+
     boolean takesSpace() {
         return !isClosed && pinned.isReplaced();
     }

@@ -250,6 +250,16 @@ final class SnapshotCopier {
         return Optional.ofNullable(upload).filter(PinnedUpload::takesSpace);
     }
 
+    /** Returns false until the next step has noticed, because the current one may still complete the upload. Any thread. */
+    boolean tryEndReplacedUpload() {
+        PinnedUpload current = upload;
+        if (current == null || !current.isReplaced()) {
+            return true;
+        }
+        current.close();
+        return false;
+    }
+
     private void release() {
         PinnedUpload current = upload;
         upload = null;

@@ -62,6 +62,9 @@ public final class SegmentPool implements Closeable {
     private volatile @Nullable Runnable onGrowth;
     private int lastNumber;
 
+    /** The files up to this number are deleted when they are released, because their old records would stay. */
+    private int lastRetired;
+
     /** Takes the needed entries out of segments, so that the pool can use them again. */
     public interface Checkpoints {
         /**
@@ -367,6 +370,36 @@ public final class SegmentPool implements Closeable {
         }
     }
 
+    /** Replaces the free segments by a new one, and uses none of the others again. Returns their highest number. */
+    public int retireAll() throws IOException {
+        return call(() -> {
+            Segment fresh = create(segmentBytes);
+            lastRetired = lastNumber - 1;
+            List<Segment> old;
+            synchronized (this) {
+                old = List.copyOf(free);
+                free.clear();
+                free.add(fresh);
+            }
+            for (Segment segment : old) {
+                release(segment);
+            }
+            return lastRetired;
+        });
+    }
+
+    /** Throws unless the files up to this number are deleted. Makes that durable. */
+    public void requireDeleted(int last) throws IOException {
+        run(() -> {
+            for (Segment segment : list(directory)) {
+                if (number(segment.path()) <= last) {
+                    throw new IOException(segment + " is not deleted");
+                }
+            }
+            DurableFiles.syncDirectory(directory);
+        });
+    }
+
     /**
      * Gives the end of the spare segment back to the file system. Returns false if there is none, or if less than
      * {@code keptBytes} would remain.
@@ -404,7 +437,7 @@ public final class SegmentPool implements Closeable {
     }
 
     private void release(Segment segment) throws IOException {
-        if (segment.size() == segmentBytes && segment.isAllocated()) {
+        if (segment.size() == segmentBytes && segment.isAllocated() && number(segment.path()) > lastRetired) {
             synchronized (this) {
                 free.add(segment);
             }

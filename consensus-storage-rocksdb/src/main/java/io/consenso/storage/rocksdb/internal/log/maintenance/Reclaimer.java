@@ -238,13 +238,27 @@ public final class Reclaimer implements Closeable {
             budget.require(Use.FREEING, needed);
             // RocksDB learns the floors only now.
             pool.releaseUnused();
-            budget.claim(needed);
-            try {
-                database.compact();
-            } finally {
-                budget.claim(0);
-            }
+            compact(needed);
             remainingBytes = Math.max(0, database.bytes() - needed);
+        }
+    }
+
+    /** Rewrites RocksDB without the dropped entries. Call it after a checkpoint. */
+    synchronized void compactNow() throws IOException {
+        long needed = 0;
+        for (RocksLog log : groups.logs()) {
+            needed += tableBytes(log, log.floor().index() + 1);
+        }
+        budget.require(Use.FREEING, needed);
+        compact(needed);
+    }
+
+    private void compact(long neededBytes) throws IOException {
+        budget.claim(neededBytes);
+        try {
+            database.compact();
+        } finally {
+            budget.claim(0);
         }
     }
 

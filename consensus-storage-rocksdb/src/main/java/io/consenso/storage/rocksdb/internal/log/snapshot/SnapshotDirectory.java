@@ -326,6 +326,20 @@ public final class SnapshotDirectory implements SnapshotStore, Closeable {
         deleteOutdatedFetch();
     }
 
+    /** Deletes the snapshots that a newer one has replaced, durably. Throws if that fails. */
+    public synchronized void deleteReplaced() throws IOException {
+        refuseIfClosed();
+        StoredSnapshot kept = newest;
+        if (kept != null) {
+            for (Path other : SnapshotNames.newestFirst(directory)) {
+                if (!other.equals(kept.file().path())) {
+                    Files.deleteIfExists(other);
+                }
+            }
+            DurableFiles.syncDirectory(directory);
+        }
+    }
+
     private static void delete(Path path) {
         try {
             Files.deleteIfExists(path);

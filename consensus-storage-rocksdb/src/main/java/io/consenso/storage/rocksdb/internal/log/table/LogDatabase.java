@@ -337,7 +337,7 @@ public final class LogDatabase implements AutoCloseable {
         }
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 

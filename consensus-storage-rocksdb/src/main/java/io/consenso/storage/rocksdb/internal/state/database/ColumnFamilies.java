@@ -177,10 +177,10 @@ public final class ColumnFamilies {
         pinned.put(snapshot, current);
     }
 
-    /** Does the same for any thread, and returns the families. */
-    synchronized List<ColumnFamilyHandle> pinHandles(ReadOptions holder) {
-        pin(holder);
-        return of(holder).values().stream().map(Family::handle).toList();
+    /** Pins the current families on any thread, and returns them. */
+    synchronized List<ColumnFamilyHandle> pinHandles(ReadOptions owner) {
+        pin(owner);
+        return of(owner).values().stream().map(Family::handle).toList();
     }
 
     /** Releases the families that {@link #pin} has kept for a snapshot. Any thread may call it. */

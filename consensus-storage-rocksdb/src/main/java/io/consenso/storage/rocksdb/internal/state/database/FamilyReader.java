@@ -275,6 +275,10 @@ final class FamilyReader {
         return true;
     }
 
+    synchronized void forgetTombstoneRanges() {
+        List.copyOf(tombstoneRanges.all()).forEach(tombstoneRanges::remove);
+    }
+
     /** Returns the tombstone ranges for {@link #restoreTombstoneRanges}; no bytes if there are none. */
     synchronized byte[] encodeTombstoneRanges() {
         var out = new Fields();

@@ -74,6 +74,7 @@ public final class StateDatabase {
 
     private final RocksDB db;
     private final StoredRanges ranges;
+    private final FileRewrite rewrite;
     private final DatabaseSpace space;
     private volatile @Nullable IOException failure;
     private boolean isClosed;
@@ -116,6 +117,7 @@ public final class StateDatabase {
             throw t;
         }
         ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
+        rewrite = new FileRewrite(db, directory, families, snapshots.values(), lifecycle.readLock());
         space = new DatabaseSpace(db, families, options);
         space.attach();
     }
@@ -138,6 +140,19 @@ public final class StateDatabase {
         try (Stream<Path> files = Files.list(Files.createDirectories(directory))) {
             return files.findAny().isEmpty();
         }
+    }
+
+    public FileRewrite rewrite() {
+        return rewrite;
+    }
+
+    /** Forgets the tombstone ranges, also those of the last capture, because their bounds can be deleted keys. */
+    public void forgetTombstoneRanges() {
+        call(() -> {
+            families.handles().forEach(family -> ranges.readerOf(family).forgetTombstoneRanges());
+            write(OWN_FAMILY, List.of(new Row(LAST_WRITE, new Fields().number(0).toArray())));
+            return true;
+        });
     }
 
     /** Returns the name of a table's column family. Which others exist depends on the past of this replica. */
@@ -446,6 +461,7 @@ public final class StateDatabase {
 
     /** Closes without a flush. Errors do not matter, because the directory is deleted next. */
     public void close() {
+        rewrite.stop();
         lifecycle.writeLock().lock();
         try {
             if (!isClosed) {

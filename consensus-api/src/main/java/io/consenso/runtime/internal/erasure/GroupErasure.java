@@ -1,0 +1,144 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.erasure;
+
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
+import io.consenso.GroupAdmin;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.wire.ClientFrame;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.EraseReply;
+import io.consenso.runtime.proto.EraseRequest;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Leads the members through an erasure, in the process of the caller. There are three rounds of requests:
+ *
+ * <ol>
+ *   <li>Each member applies all acknowledged commands. So none needs a snapshot when the others drop these entries.
+ *   <li>Each member erases its files.
+ *   <li>Each member confirms that. One that was quick may have fetched the old files of a slower one meanwhile.
+ * </ol>
+ */
+public final class GroupErasure {
+    private final GroupAdmin admin;
+    private final BiFunction<PeerId, ClientRequest.Builder, CompletableFuture<ClientReply>> calls;
+    private final CompletableFuture<Long> result = new CompletableFuture<>();
+
+    private GroupErasure(
+            GroupAdmin admin, BiFunction<PeerId, ClientRequest.Builder, CompletableFuture<ClientReply>> calls) {
+        this.admin = admin;
+        this.calls = calls;
+    }
+
+    /** Implements {@link GroupAdmin#eraseDeleted} with a function that sends a request to one member. */
+    public static CompletableFuture<Long> run(
+            GroupAdmin admin, BiFunction<PeerId, ClientRequest.Builder, CompletableFuture<ClientReply>> calls) {
+        var erasure = new GroupErasure(admin, calls);
+        var unused = admin.members().thenCompose(erasure::begin).whenComplete((index, failure) -> {
+            if (failure == null) {
+                erasure.result.complete(index);
+            } else {
+                erasure.result.completeExceptionally(causeOf(failure));
+            }
+        });
+        return erasure.result;
+    }
+
+    private CompletableFuture<Long> begin(Membership members) {
+        if (members.change().isPresent()) {
+            throw new ConsensusException.ChangeRefused("nothing is erased while the members change");
+        }
+        return onEach(
+                        members,
+                        member -> ask(member, EraseRequest.getDefaultInstance()),
+                        problems -> new ConsensusException.ChangeRefused("nothing is erased; " + problems))
+                .thenCompose(prepared -> erase(members, prepared));
+    }
+
+    private CompletableFuture<Long> erase(Membership members, Map<PeerId, EraseReply> prepared) {
+        long index = prepared.values().stream()
+                .filter(EraseReply::hasAppliedIndex)
+                .mapToLong(EraseReply::getAppliedIndex)
+                .min()
+                .orElseThrow();
+        Function<PeerId, CompletableFuture<EraseReply>> untilDone = member -> {
+            long run = Objects.requireNonNull(prepared.get(member)).getRun();
+            var done = new CompletableFuture<EraseReply>();
+            poll(member, EraseRequest.newBuilder().setRun(run).setIndex(index).build(), done);
+            return done;
+        };
+        return onEach(members, untilDone, GroupErasure::incomplete)
+                .thenCompose(erased -> onEach(members, untilDone, GroupErasure::incomplete))
+                .thenCompose(confirmed -> admin.members())
+                .thenApply(now -> {
+                    if (!now.equals(members)) {
+                        throw incomplete("the members have changed, and a new one may have fetched old files");
+                    }
+                    return index;
+                });
+    }
+
+    private static ConsensusException incomplete(String problems) {
+        return new ConsensusException.OutcomeUnknown("the erasure is incomplete and must be repeated; " + problems);
+    }
+
+    /** A member that is not done delays its answer, so this needs no pause. */
+    private void poll(PeerId member, EraseRequest request, CompletableFuture<EraseReply> done) {
+        var unused = ask(member, request).whenComplete((reply, failure) -> {
+            if (failure != null) {
+                done.completeExceptionally(failure);
+            } else if (reply.getDone()) {
+                done.complete(reply);
+            } else if (!result.isDone()) {
+                poll(member, request, done);
+            }
+        });
+    }
+
+    private CompletableFuture<EraseReply> ask(PeerId member, EraseRequest request) {
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(erase -> calls.apply(member, ClientFrame.newRequest().setErase(erase)))
+                .thenApply(ClientReply::getErase);
+    }
+
+    /** Waits for all members, so that a failure names each one that has a problem. */
+    private static CompletableFuture<Map<PeerId, EraseReply>> onEach(
+            Membership members,
+            Function<PeerId, CompletableFuture<EraseReply>> call,
+            Function<String, ConsensusException> toFailure) {
+        Map<PeerId, CompletableFuture<EraseReply>> replies = new TreeMap<>();
+        members.members().keySet().forEach(member -> replies.put(member, call.apply(member)));
+        return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
+                .handle((all, anyFailure) -> {
+                    if (anyFailure != null) {
+                        throw toFailure.apply(replies.entrySet().stream()
+                                .filter(each -> each.getValue().isCompletedExceptionally())
+                                .map(each -> "member " + each.getKey() + ": " + problemOf(each.getValue()))
+                                .collect(Collectors.joining("; ")));
+                    }
+                    return replies.entrySet().stream()
+                            .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().join()));
+                });
+    }
+
+    private static String problemOf(CompletableFuture<?> failed) {
+        Throwable cause = causeOf(failed.handle((value, failure) -> failure).join());
+        return (cause instanceof ConsensusException.NotLeader ? "not reached, " : "") + ForeignText.reason(cause);
+    }
+
+    private static Throwable causeOf(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
+    }
+}
