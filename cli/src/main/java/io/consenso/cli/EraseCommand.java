@@ -8,7 +8,9 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** Erases deleted data on all members of a group, or of all partitions. */
-@Command(name = "erase-deleted", description = "Removes earlier commands and deleted data from the files of all members.")
+@Command(
+        name = "erase-deleted",
+        description = "Removes earlier commands and deleted data from the files of all members.")
 final class EraseCommand extends GroupCommand {
     @Override
     int run(Admin admin) {

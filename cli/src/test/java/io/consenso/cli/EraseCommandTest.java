@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -133,7 +134,7 @@ final class EraseCommandTest {
 
     private void delete(GroupCalls group) {
         run(group, "delete $key", "put v new", "name n new", "clear m$range", "blob b new", "cancel $timer");
-        run(group, "get r");
+        run(group, "get r", "echo $command");
     }
 
     /**
@@ -146,7 +147,8 @@ final class EraseCommandTest {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 try {
-                    String content = attributes.isRegularFile() ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+                    String content =
+                            attributes.isRegularFile() ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
                     secrets.forEach((place, text) -> {
                         if (IntStream.of(0, 10, 20).anyMatch(at -> content.contains(text.substring(at, at + 12)))) {
                             found.put(place, file);
@@ -283,7 +285,9 @@ final class EraseCommandTest {
 
         start("d").awaitReady(LONG);
         Path aside = Files.createDirectories(work.resolve("data/b/aside/log"));
-        assertThat(consenso(3, "erase-deleted")).contains("member b:", "moved aside").doesNotContain("member a");
+        assertThat(consenso(3, "erase-deleted"))
+                .contains("member b:", "moved aside")
+                .doesNotContain("member a");
         Files.delete(aside);
 
         // An open view keeps the member in the middle of its erasure.

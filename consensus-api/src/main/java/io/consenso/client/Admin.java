@@ -174,7 +174,8 @@ public final class Admin implements GroupAdmin {
     @Override
     public CompletableFuture<Long> eraseDeleted() {
         return GroupErasure.run(
-                this, (member, request) -> client.call(request, FallbackTarget.to(member), timeout, Calls.Answer::reply));
+                this,
+                (member, request) -> client.call(request, FallbackTarget.to(member), timeout, Calls.Answer::reply));
     }
 
     /** Returns the members that this member knows to differ from the group. */

@@ -70,8 +70,9 @@ public interface PartitionCalls {
 
     /**
      * Calls {@link io.consenso.GroupAdmin#eraseDeleted} for one partition after the other. The future fails at the first one
-     * that does, with a message that names it. It is always safe to repeat the call. A class that wraps partitions must
-     * forward this method.
+     * that does, with a message that names it. It is always safe to repeat the call. For the partitions without
+     * a ready copy in this process, the nodes must serve clients, and TLS needs the certificate of an administrator. A class
+     * that wraps partitions must forward this method.
      */
     default CompletableFuture<Void> eraseDeleted() {
         return CompletableFuture.failedFuture(

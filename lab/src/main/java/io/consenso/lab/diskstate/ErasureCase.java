@@ -42,7 +42,8 @@ final class ErasureCase implements Callable<Integer> {
             replica.checkpoint().get();
 
             RealLoad load = RealLoad.counted(
-                    IN_FLIGHT, writer -> rows.propose(Rows.put(ThreadLocalRandom.current().nextLong(rowCount))));
+                    IN_FLIGHT,
+                    writer -> rows.propose(Rows.put(ThreadLocalRandom.current().nextLong(rowCount))));
             try (load) {
                 TimeUnit.SECONDS.sleep(SECONDS_BEFORE);
                 long before = load.completed();

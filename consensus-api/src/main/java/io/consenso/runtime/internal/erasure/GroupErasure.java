@@ -108,7 +108,8 @@ public final class GroupErasure {
 
     private CompletableFuture<EraseReply> ask(PeerId member, EraseRequest request) {
         return CompletableFuture.completedFuture(request)
-                .thenCompose(erase -> calls.apply(member, ClientFrame.newRequest().setErase(erase)))
+                .thenCompose(
+                        erase -> calls.apply(member, ClientFrame.newRequest().setErase(erase)))
                 .thenApply(ClientReply::getErase);
     }
 
@@ -128,7 +129,8 @@ public final class GroupErasure {
                                 .collect(Collectors.joining("; ")));
                     }
                     return replies.entrySet().stream()
-                            .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().join()));
+                            .collect(Collectors.toMap(
+                                    Map.Entry::getKey, each -> each.getValue().join()));
                 });
     }
 

@@ -77,7 +77,9 @@ public final class MemberErasure implements StatePart {
             requireSound();
             EraseReply.Builder reply = EraseReply.newBuilder().setRun(nextNumber());
             return hasState()
-                    ? barrier.get().thenApply(passed -> reply.setAppliedIndex(apply.appliedIndex()).build())
+                    ? barrier.get()
+                            .thenApply(passed ->
+                                    reply.setAppliedIndex(apply.appliedIndex()).build())
                     : CompletableFuture.completedFuture(reply.build());
         }
         ErasureRun run = runFor(request);
@@ -85,7 +87,8 @@ public final class MemberErasure implements StatePart {
             run.requireValid();
             requireSound();
             require(!hasState() || loop.reportedProgress().fetch().isEmpty(), "it is fetching a snapshot");
-            return CompletableFuture.completedFuture(EraseReply.newBuilder().setDone(true).build());
+            return CompletableFuture.completedFuture(
+                    EraseReply.newBuilder().setDone(true).build());
         }
         var later = new CompletableFuture<EraseReply>();
         context.callbacks()
@@ -180,7 +183,8 @@ public final class MemberErasure implements StatePart {
         requireSound();
         Optional<Leftovers> leftovers = snapshots.store().leftovers();
         CompletableFuture<SnapshotMeta> taken = snapshots.checkpoint();
-        run.steps.add(new Step("taking a snapshot", false, () -> taken.isDone() && taken.join().index() >= run.index));
+        run.steps.add(new Step(
+                "taking a snapshot", false, () -> taken.isDone() && taken.join().index() >= run.index));
         run.steps.add(new Step("dropping the log, which waits for an archive", false, () -> tryDropLog(run.index)));
         run.steps.add(new Step(
                 "ending the upload of an old snapshot",

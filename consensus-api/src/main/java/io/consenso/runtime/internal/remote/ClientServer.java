@@ -219,8 +219,10 @@ public final class ClientServer implements Transport.Receiver {
      */
     private boolean serves(GroupIdentity client, ClientRequest request) {
         Optional<GroupIdentity> own = context.identity().get();
-        boolean isLocal =
-                request.hasStatus() || request.hasChecked() || request.hasErase() || (request.hasCheckpoint() && !request.getCheckpoint());
+        boolean isLocal = request.hasStatus()
+                || request.hasChecked()
+                || request.hasErase()
+                || (request.hasCheckpoint() && !request.getCheckpoint());
         return isLocal
                 ? own.filter(client::differsFrom).isEmpty()
                 : own.filter(known -> known.confirms(client)).isPresent();

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
-
 /** Why entries should be dropped, and for whom they stay nevertheless. A later reason waits for no more than an earlier one. */
 public enum CompactionReason {
     /** A snapshot was due, or the storage has given an advice. */

@@ -5,6 +5,7 @@ package io.consenso.partitions.internal.route;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.GroupAdmin;
 import io.consenso.GroupCalls;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
@@ -154,8 +155,10 @@ public final class Router implements Channel.Handler {
         if (partition == count) {
             return CompletableFuture.completedFuture(null);
         }
-        return client(partition)
-                .admin()
+        // A node is no administrator of its own server, but a member may call the others.
+        return own.readable(partition)
+                .<GroupAdmin>map(Replica::admin)
+                .orElseGet(() -> client(partition).admin())
                 .eraseDeleted()
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new ConsensusException.OutcomeUnknown(
                         channel.names().group(partition, count) + ": " + ForeignText.reason(failure))))

@@ -80,8 +80,9 @@ public final class FileRewrite {
             // The last snapshot keeps all old files.
             long needed = bytes + Math.min(bytes, COMPACTION_BYTES);
             if (needed > availableBytes) {
-                throw new IOException("it needs " + ((needed >> 20) + 1) + " MiB of free space above the reserve, and has "
-                        + Math.max(0, availableBytes >> 20) + " MiB");
+                throw new IOException(
+                        "it needs " + ((needed >> 20) + 1) + " MiB of free space above the reserve, and has "
+                                + Math.max(0, availableBytes >> 20) + " MiB");
             }
             try (var pin = new ReadOptions()) {
                 try {
