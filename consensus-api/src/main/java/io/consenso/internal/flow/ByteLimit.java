@@ -77,7 +77,8 @@ final class ByteLimit {
         long latencyNanos = isOverloaded ? 0 : Math.min(fastestNanos, last.spanNanos()) * 4 / 5;
         long carried =
                 (long) ((double) last.bytes() * (double) last.spanNanos() / (double) (last.spanNanos() - latencyNanos));
-        // If an answer is far quicker than the one before, a disk may have written most of its bytes with the earlier ones.
+        // If an answer is far quicker than the one before, a disk may have written most of its bytes with the earlier
+        // ones.
         boolean isOutlier = last.nanos() < previousNanos / 4;
         previousNanos = last.nanos();
         if (isShort && !isOverloaded) {

@@ -190,7 +190,8 @@ final class SendWindow {
     }
 
     long byteRoom() {
-        // It grows by up to a half, but only while an answer can still come in time. More bytes would then only be late.
+        // It grows by up to a half, but only while an answer can still come in time. More bytes would then only be
+        // late.
         long spareNanos = Math.max(0, leftNanos - last.nanos());
         double stretch = 1 + (double) Math.min(waitedNanos, spareNanos) / (double) (waitedNanos + leftNanos);
         return byteLimit.room(sentBytes - answeredBytes, commands(), stretch, isCostHidden);
