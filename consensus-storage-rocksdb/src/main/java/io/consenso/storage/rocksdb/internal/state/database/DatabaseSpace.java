@@ -96,17 +96,26 @@ final class DatabaseSpace implements SharedSpace.Database {
 
     @Override
     public void setHeld(boolean holds) {
-        call(
-                handles -> {
-                    if (holds) {
-                        db.abortAllCompactions();
-                    } else {
-                        db.resumeAllCompactions();
-                    }
-                    return true;
-                },
-                false);
+        try {
+            call(handles -> holdCompactions(holds), false);
+        } catch (NoSuchMethodError e) {
+            if (holds) {
+                LOG.warn(
+                        "RocksDB {} cannot hold the compactions in {}, so the replica may halt if the volume fills",
+                        RocksDB.rocksdbVersion(),
+                        settings.directory());
+            }
+        }
         isHeld = holds;
+    }
+
+    private boolean holdCompactions(boolean holds) {
+        if (holds) {
+            db.abortAllCompactions();
+        } else {
+            db.resumeAllCompactions();
+        }
+        return true;
     }
 
     @Override
