@@ -57,7 +57,8 @@ class PackageLineTest {
     private static final List<String> FEATURES =
             inRuntime("files snapshot bootstrap space leadership quiescence health version membership"
                     + " clock outcome.divergence outcome.finality history.store feed timer history.scan effects"
-                    + " outcome.check migration history.archive repair history.restore history.commandlog remote");
+                    + " outcome.check migration history.archive erasure repair history.restore history.commandlog"
+                    + " remote");
 
     private static final List<String> RUNTIME_LINE = Stream.of(CORE, FEATURES, inRuntime("replica history.replay"))
             .flatMap(List::stream)
