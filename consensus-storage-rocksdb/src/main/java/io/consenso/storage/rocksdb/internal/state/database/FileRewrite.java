@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.database;
 
-import io.consenso.runtime.internal.wire.Work;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
