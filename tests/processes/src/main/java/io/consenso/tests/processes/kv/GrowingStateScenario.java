@@ -21,8 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +34,8 @@ import java.util.stream.LongStream;
 
 /**
  * Rows with random keys and an index fill the volumes of three nodes, until commands are refused for good. The operator
- * releases the reserve, the application deletes half of the rows, and then stores new ones. No replica may halt.
- *
- * <p>All nodes must catch up in the end, except one that reports that it has no room to fetch the state beside its own.
+ * releases the reserve, the application deletes half of the rows, and then stores new ones. No replica may halt,
+ * and all must catch up in the end.
  */
 public final class GrowingStateScenario implements Scenario {
     private static final long VOLUME_BYTES = 192 << 20;
@@ -186,33 +185,13 @@ public final class GrowingStateScenario implements Scenario {
 
         private boolean haveCaughtUp() throws IOException {
             cluster.requireRunning();
-            Map<String, String> reports = new LinkedHashMap<>();
-            List<String> withoutRoom = new ArrayList<>();
+            Set<String> reports = new HashSet<>();
             for (LocalProcess node : cluster.processes()) {
-                reports.put(
-                        node.id(),
-                        node.logLines().stream()
-                                .filter(line -> line.startsWith(PhotoNode.APPLIED))
-                                .reduce(node.id(), (earlier, later) -> later));
-                if (ProcessCluster.timesLogged(node, "not enough disk space for the snapshot") > 0) {
-                    withoutRoom.add(node.id());
-                }
+                reports.add(node.logLines().stream()
+                        .filter(line -> line.startsWith(PhotoNode.APPLIED))
+                        .reduce(node.id(), (earlier, later) -> later));
             }
-            if (Set.copyOf(reports.values()).size() == 1) {
-                return true;
-            }
-            for (String behind : withoutRoom) {
-                if (FOUNDERS.stream()
-                                .filter(id -> !id.equals(behind))
-                                .map(reports::get)
-                                .distinct()
-                                .count()
-                        == 1) {
-                    print("  %s is behind, and has had no room to fetch the state", behind);
-                    return true;
-                }
-            }
-            return false;
+            return reports.size() == 1;
         }
 
         private static long share(long albums) {
