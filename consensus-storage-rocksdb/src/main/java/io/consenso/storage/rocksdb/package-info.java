@@ -9,7 +9,7 @@
  *
  * <p>The storage keeps a reserve of free space, {@code freeBytesMin}. It frees space by itself when the logs and the
  * largest snapshot take more than is free above that reserve. The groups with the longest logs then take snapshots, and
- * keep no log for slow peers.
+ * keep no log for slow peers, unless their state is on disk.
  *
  * <p>When less than the reserve is free, the commands in progress still complete. After that, the replica falls behind,
  * and cannot help a new leader to commit. The node accepts commands again when 1.25 times the reserve is free.

@@ -22,6 +22,14 @@ public final class GroupSpace {
     private final boolean isExempt;
     private volatile boolean wantsOtherVoters;
     private volatile boolean isRefusing;
+    private volatile boolean hasStateOnDisk;
+
+    // The admitted entries that may not be applied yet: the older ones end at olderIndex, the newer ones at newerIndex.
+    // Loop lane.
+    private long olderIndex;
+    private long olderBytes;
+    private long newerIndex;
+    private long newerBytes;
 
     GroupSpace(SpaceReserve reserve, String group) {
         this.reserve = reserve;
@@ -55,6 +63,34 @@ public final class GroupSpace {
         }
         reserve.admittedForMove(Entry.sizeOf(entries));
         return true;
+    }
+
+    /**
+     * Returns whether the entries of a peer may wait for the state machine, and counts them if so. A member that catches
+     * up writes its log faster than its state, and a stored entry must be applied even if the disk is full by then. So
+     * only as many entries may wait as the disk has room for. Loop lane.
+     *
+     * @param isApplying false if the state machine is idle, or waits for something that may need these entries
+     */
+    public boolean tryQueue(List<Entry> entries, long appliedIndex, boolean isApplying) {
+        if (!hasStateOnDisk || entries.isEmpty()) {
+            return true;
+        }
+        if (appliedIndex >= olderIndex) {
+            olderIndex = newerIndex;
+            olderBytes = appliedIndex >= newerIndex ? 0 : newerBytes;
+            newerBytes = 0;
+        }
+        if (isApplying && olderBytes + newerBytes >= reserve.unappliedBytesMax()) {
+            return false;
+        }
+        newerIndex = entries.get(entries.size() - 1).index();
+        newerBytes += Entry.sizeOf(entries);
+        return true;
+    }
+
+    public void setHasStateOnDisk(boolean isOnDisk) {
+        hasStateOnDisk = isOnDisk;
     }
 
     private static boolean hasCommands(Entry entry) {

@@ -261,9 +261,14 @@ public final class LogLane {
         writingSinceNanos = Math.min(writingSinceNanos, start);
         storage.write(batches);
         writingSinceNanos = NOT_WRITING;
-        if (space.isLow()) {
-            space.written(writes.stream().mapToLong(Write::bytes).sum());
+        long bytes = 0;
+        for (Write write : writes) {
+            bytes += write.bytes();
         }
+        if (space.isLow()) {
+            space.written(bytes);
+        }
+        space.measureAfter(bytes, storage.stateDisk());
         checkSpace();
         if (synced) {
             latency.recordNanos(host.nanoTime() - start);

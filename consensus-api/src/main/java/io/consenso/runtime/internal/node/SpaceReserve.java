@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
+import io.consenso.spi.StateDisk;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,13 +21,17 @@ public final class SpaceReserve {
 
     private static final int GRACE_WRITES = 32;
 
+    private static final long MIB = 1L << 20;
+
     private final Set<String> exempt = ConcurrentHashMap.newKeySet();
     private final AtomicLong moveBytes = new AtomicLong();
     private volatile boolean isLow;
 
     private volatile boolean isFull;
 
+    private volatile long unappliedBytesMax = MIB;
     private long graceBytes = GRACE_BYTES;
+    private long unmeasuredBytes = MIB;
 
     /** Returns whether the storage has too little free space. */
     public boolean isLow() {
@@ -56,9 +61,23 @@ public final class SpaceReserve {
         moveBytes.addAndGet(bytes);
     }
 
+    /** Returns how many bytes of entries may wait for one state on disk. Other groups may catch up at the same time. */
+    long unappliedBytesMax() {
+        return unappliedBytesMax;
+    }
+
     /** Counts a write of this size against the reserve. Log lane. */
     void written(long bytes) {
         graceBytes -= Math.max(GRACE_BYTES / GRACE_WRITES, bytes);
+    }
+
+    /** Reads the free space again after each mebibyte that the log has written. Log lane. */
+    void measureAfter(long bytes, StateDisk disk) {
+        unmeasuredBytes += bytes;
+        if (unmeasuredBytes >= MIB) {
+            unmeasuredBytes = 0;
+            unappliedBytesMax = Math.max(MIB, disk.availableBytes() / 16);
+        }
     }
 
     /** Records that a write has found no space at all. Log lane. */

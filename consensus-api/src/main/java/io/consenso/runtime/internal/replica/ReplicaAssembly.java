@@ -89,6 +89,7 @@ final class ReplicaAssembly {
                         .orElse(withoutFounders));
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
         store = new IntactSnapshots(context, replication.state().feature(DiskState.class));
+        context.space().setHasStateOnDisk(store.live().isPresent());
         // Only a member can be repaired. For others, the store says what is wrong.
         Optional<SnapshotStore.Stored> newest = state.isMember() ? store.latest() : store.latestOrThrow();
         Optional<Membership> ofLog = RestoredLog.members(state, stored, context.self());

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * stays is longer than the snapshot, so a member that lacks more catches up sooner with the snapshot anyway.
  */
 public final class Compaction {
+    private final TaskContext loop;
     private final CurrentEngine<?> engine;
     private final ReplicaContext context;
     private final LogView log;
@@ -45,7 +46,11 @@ public final class Compaction {
     private final StateTrust trust;
     private final Sender sender;
     private final LongSupplier commitIndex;
+    private final CatchUpLog catchUp;
     private @Nullable Taken asked;
+
+    /** The entries up to this one stay only until the leader has said that no member lacks them. */
+    private long postponedTo;
 
     /** The last entry that the archive has. It is the maximum if there is no archive. */
     private volatile long archivedIndex = Long.MAX_VALUE;
@@ -57,7 +62,8 @@ public final class Compaction {
     private final Map<CompactionReason, Long> deferred = new EnumMap<>(CompactionReason.class);
 
     /** A snapshot that this replica has taken, with the arguments for its retention that were known then. */
-    record Taken(SnapshotMeta meta, LogRetention kept, long bytesMax, long servedIndex, long backlogFrom) {
+    record Taken(
+            SnapshotMeta meta, LogRetention kept, long bytesMax, long servedIndex, long backlogFrom, long catchUpFrom) {
         long compactTo(long replicatedIndex) {
             return kept.compactTo(bytesMax, servedIndex, replicatedIndex);
         }
@@ -66,12 +72,14 @@ public final class Compaction {
     Compaction(TaskContext loop, CurrentEngine<?> current, Snapshots snapshots, StateTrust trust) {
         this.snapshots = snapshots;
         this.trust = trust;
+        this.loop = loop;
         engine = current;
         context = loop.context();
         log = loop.tail();
         apply = loop.appliedState();
         sender = loop.frames()::send;
         commitIndex = current::handedToApply;
+        catchUp = new CatchUpLog(loop, current, snapshots.store().live().isPresent());
     }
 
     /** Works out what stays before the newest snapshot. Snapshot lane, because it may read the free space of the disk. */
@@ -83,7 +91,13 @@ public final class Compaction {
                 ? 0
                 : kept.beforeBacklog(
                         availableBytes.getAsLong(), context.node().archives().users());
-        return new Taken(meta, kept, bytesMax, snapshots.server().servedIndex(kept.servedFrom()), beforeBacklog);
+        return new Taken(
+                meta,
+                kept,
+                bytesMax,
+                snapshots.server().servedIndex(kept.servedFrom()),
+                beforeBacklog,
+                kept.beforeCatchUp(stateBytes));
     }
 
     /** Keeps the entries after this one for the archive, and drops those that have only waited for it. */
@@ -115,7 +129,25 @@ public final class Compaction {
         if (wanted > allowed) {
             deferred.merge(reason, wanted, Math::max);
         }
-        engine.get().snapshotTaken(meta, Math.min(wanted, allowed));
+        long index = Math.min(wanted, allowed);
+        engine.get().snapshotTaken(meta, reason.keepsCatchUpLog() ? beforeCatchUpLog(meta, index) : index);
+    }
+
+    /** Returns how far the log may go now, up to this entry. A follower asks the leader about the rest. */
+    private long beforeCatchUpLog(SnapshotMeta meta, long index) {
+        long certain = catchUp.compactTo(log.floor().index());
+        if (index <= certain || !Format.LOG_NEEDS.isPartOf(apply.version())) {
+            return index;
+        } else if (loop.progress().role() == Role.LEADER) {
+            return Math.min(index, catchUp.compactTo(catchUp.neededIndex()));
+        }
+        postponedTo = Math.max(postponedTo, index);
+        ask(loop.progress(), meta);
+        return certain;
+    }
+
+    private void ask(Progress progress, SnapshotMeta meta) {
+        progress.leader().ifPresent(leader -> send(leader, LogNeed.newBuilder().setSnapshotIndex(meta.index())));
     }
 
     void onTaken(Progress progress, Taken taken) {
@@ -124,10 +156,9 @@ public final class Compaction {
         asked = null;
         if (mayAsk && index < taken.compactTo(Long.MAX_VALUE)) {
             asked = taken;
-            LogNeed.Builder question =
-                    LogNeed.newBuilder().setSnapshotIndex(taken.meta().index());
-            progress.leader().ifPresent(leader -> send(leader, question));
+            ask(progress, taken.meta());
         }
+        catchUp.setLimitIndex(taken.catchUpFrom());
         backlogFrom = taken.backlogFrom();
         // The advice for an early snapshot may be minutes old.
         compact(taken.meta(), taken.kept().isEarly() ? Math.min(index, unneeded()) : index, CompactionReason.ROUTINE);
@@ -138,11 +169,21 @@ public final class Compaction {
         Taken taken = asked;
         if (!need.hasReplicatedIndex()) {
             if (progress.role() == Role.LEADER) {
-                send(from, need.toBuilder().setReplicatedIndex(engine.get().replicatedIndex()));
+                LogNeed.Builder answer =
+                        need.toBuilder().setReplicatedIndex(engine.get().replicatedIndex());
+                send(from, catchUp.isKept() ? answer.setCatchUpIndex(catchUp.neededIndex()) : answer);
             }
-        } else if (taken != null && taken.meta().index() == need.getSnapshotIndex()) {
+            return;
+        }
+        if (taken != null && taken.meta().index() == need.getSnapshotIndex()) {
             asked = null;
             compactTo(taken.compactTo(need.getReplicatedIndex()), CompactionReason.ROUTINE);
+        }
+        if (postponedTo > log.floor().index()) {
+            long index = Math.min(
+                    postponedTo, catchUp.compactTo(need.hasCatchUpIndex() ? need.getCatchUpIndex() : Long.MAX_VALUE));
+            installed().ifPresent(meta -> engine.get().snapshotTaken(meta, Math.min(index, meta.index())));
+            postponedTo = 0;
         }
     }
 
@@ -164,12 +205,11 @@ public final class Compaction {
     /** Drops the entries up to this one, as far as the reason allows and an intact, installed snapshot contains them. */
     public void compactTo(long index, CompactionReason reason) {
         long wanted = reason.waitsForPeers ? Math.min(index, unneeded()) : index;
-        snapshots
-                .store()
-                .latest()
-                .map(Stored::meta)
-                .filter(meta -> meta.index() <= reached())
-                .ifPresent(meta -> compact(meta, Math.min(wanted, meta.index()), reason));
+        installed().ifPresent(meta -> compact(meta, Math.min(wanted, meta.index()), reason));
+    }
+
+    private Optional<SnapshotMeta> installed() {
+        return snapshots.store().latest().map(Stored::meta).filter(meta -> meta.index() <= reached());
     }
 
     private long unneeded() {

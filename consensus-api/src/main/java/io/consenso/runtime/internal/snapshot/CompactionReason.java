@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
-/** Why entries should be dropped, and for whom they stay nevertheless. A later reason waits for no more than an earlier one. */
+/** Why entries should be dropped, and for whom they stay nevertheless. */
 public enum CompactionReason {
     /** A snapshot was due, or the storage has given an advice. */
     ROUTINE(true, true),
@@ -26,7 +26,8 @@ public enum CompactionReason {
         this.waitsForArchive = waitsForArchive;
     }
 
-    CompactionReason orStronger(CompactionReason other) {
-        return compareTo(other) >= 0 ? this : other;
+    /** Returns whether the {@link CatchUpLog} stays. */
+    boolean keepsCatchUpLog() {
+        return this == ROUTINE || this == STORAGE_NEEDS_IT;
     }
 }

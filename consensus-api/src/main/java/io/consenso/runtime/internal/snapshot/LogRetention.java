@@ -56,6 +56,11 @@ record LogRetention(ReplicaOptions options, LogLengths lengths, long trailingFro
         return lengths.indexBefore(Math.min(share, options.archiveBacklogBytesMax()));
     }
 
+    /** Returns the last entry that goes even if the {@link CatchUpLog} would keep it. */
+    long beforeCatchUp(long stateBytes) {
+        return lengths.indexBefore(Math.min(stateBytes / 4, options.catchUpBytesMax()));
+    }
+
     /** Returns false if the application has chosen how much log stays, or has asked for rarer snapshots. */
     static boolean acceptsAdvice(ReplicaOptions options, boolean hasDefaultTrailing) {
         return hasDefaultTrailing

@@ -9,14 +9,17 @@ import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 
 /**
  * Takes the snapshots that are needed before they are due, one at a time. A snapshot that has a {@link
- * CompactionReason} replaces the whole log up to it. Loop lane only, unless a method says otherwise.
+ * CompactionReason} replaces the log up to it. Loop lane only, unless a method says otherwise.
  */
 public final class SnapshotDemand extends LoopTask {
     private static final long FAILURE_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -27,9 +30,9 @@ public final class SnapshotDemand extends LoopTask {
     private final Compaction compaction;
     private final Consumer<CompletableFuture<SnapshotMeta>> checkpoint;
 
-    // The strongest reasons of the new requests, and of those in progress. ROUTINE means that there is none.
-    private final AtomicReference<CompactionReason> asked = new AtomicReference<>(CompactionReason.ROUTINE);
-    private CompactionReason reason = CompactionReason.ROUTINE;
+    // The reasons of the new requests, and of those in progress.
+    private final NavigableSet<CompactionReason> asked = new ConcurrentSkipListSet<>();
+    private final Set<CompactionReason> reasons = EnumSet.noneOf(CompactionReason.class);
 
     /** The log up to this index must be replaced by a snapshot; 0 if no request is in progress. */
     private volatile long replacedTo;
@@ -53,7 +56,7 @@ public final class SnapshotDemand extends LoopTask {
 
     /** Asks for a snapshot in place of the applied log. Any thread. */
     public void replaceLog(CompactionReason why) {
-        asked.accumulateAndGet(why, CompactionReason::orStronger);
+        asked.add(why);
         announceApart();
     }
 
@@ -65,18 +68,18 @@ public final class SnapshotDemand extends LoopTask {
     /** The end of the snapshot wakes the loop. */
     @Override
     protected State state() {
-        return asked.get() != CompactionReason.ROUTINE || isUrgent() ? State.WATCHING : State.IDLE;
+        return !asked.isEmpty() || isUrgent() ? State.WATCHING : State.IDLE;
     }
 
     /** Takes the requested snapshot, or compacts the log if it is there. */
     @Override
     protected void beforeProposals(long nowNanos) {
-        CompactionReason next = asked.getAndSet(CompactionReason.ROUTINE);
-        if (isUrgent()) {
-            reason = reason.orStronger(next);
-        } else if (next != CompactionReason.ROUTINE && !compaction.isDeferred(next)) {
-            reason = next;
-            replacedTo = apply.appliedIndex();
+        for (CompactionReason next = asked.pollLast(); next != null; next = asked.pollLast()) {
+            if (!isUrgent() && !compaction.isDeferred(next)) {
+                reasons.clear();
+                replacedTo = apply.appliedIndex();
+            }
+            reasons.add(next);
         }
         if (replacedTo == 0) {
             return;
@@ -86,7 +89,7 @@ public final class SnapshotDemand extends LoopTask {
             return;
         }
         replacedTo = 0;
-        covering.ifPresent(meta -> compaction.compactTo(meta.index(), reason));
+        covering.ifPresent(meta -> reasons.forEach(reason -> compaction.compactTo(meta.index(), reason)));
     }
 
     /** Returns the newest snapshot if it is intact and contains the entry at this index. */

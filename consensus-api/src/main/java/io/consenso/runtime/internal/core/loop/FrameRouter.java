@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.loop;
 
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
@@ -259,12 +260,17 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         List<Entry> entries = protocol.entries(message);
         List<Entry> requested = protocol.requestedEntries(message);
         boolean hasEntries = !entries.isEmpty() || !requested.isEmpty();
-        if (hasEntries
-                && (!space.tryAdmit(entries) || !space.tryAdmit(requested) || !memory.tryReserve(entries, requested))) {
+        if (hasEntries && !(hasSpaceFor(entries) && hasSpaceFor(requested) && memory.tryReserve(entries, requested))) {
             dropped();
         } else {
             current.get().receive(from, message);
         }
+    }
+
+    private boolean hasSpaceFor(List<Entry> entries) {
+        AppliedState apply = loop.appliedState();
+        return space.tryAdmit(entries)
+                && space.tryQueue(entries, apply.appliedIndex(), apply.busySince(false) != Long.MAX_VALUE);
     }
 
     /** Queues commands of a remote client for the log, if this replica leads. Any thread. */

@@ -101,6 +101,8 @@ public final class GrowingStateScenario implements Scenario {
         }
 
         void run() throws Exception {
+            // This member is full first, and must catch up from the log of the others.
+            Files.write(volumes.reach(cluster.path("c")).resolve("ballast"), new byte[16 << 20]);
             long albums = fill();
             print(
                     "  rows take %d %% of a volume, and %d %% at the first refusal",

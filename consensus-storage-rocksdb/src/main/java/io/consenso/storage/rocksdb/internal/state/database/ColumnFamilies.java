@@ -177,10 +177,22 @@ public final class ColumnFamilies {
         pinned.put(snapshot, current);
     }
 
-    /** Pins the current families on any thread, and returns them. */
-    synchronized List<ColumnFamilyHandle> pinHandles(ReadOptions owner) {
+    /** Handles that stay open until this is closed, even if their families are dropped. */
+    record Pinned(List<ColumnFamilyHandle> handles, Runnable release) implements AutoCloseable {
+        @Override
+        public void close() {
+            release.run();
+        }
+    }
+
+    /** Pins the current families for work in the background. Any thread may call it. */
+    synchronized Pinned pinAll() {
+        var owner = new ReadOptions();
         pin(owner);
-        return of(owner).values().stream().map(Family::handle).toList();
+        return new Pinned(of(owner).values().stream().map(Family::handle).toList(), () -> {
+            unpin(owner);
+            owner.close();
+        });
     }
 
     /** Releases the families that {@link #pin} has kept for a snapshot. Any thread may call it. */

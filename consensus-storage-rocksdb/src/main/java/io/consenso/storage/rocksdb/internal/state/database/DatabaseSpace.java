@@ -13,7 +13,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyMetaData;
 import org.rocksdb.LevelMetaData;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -137,12 +136,8 @@ final class DatabaseSpace implements SharedSpace.Database {
     }
 
     private <T> T withFamilies(Call<T> call) throws RocksDBException {
-        try (var pin = new ReadOptions()) {
-            try {
-                return call.run(families.pinHandles(pin));
-            } finally {
-                families.unpin(pin);
-            }
+        try (ColumnFamilies.Pinned pinned = families.pinAll()) {
+            return call.run(pinned.handles());
         }
     }
 

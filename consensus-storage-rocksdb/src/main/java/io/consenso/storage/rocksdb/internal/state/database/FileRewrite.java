@@ -19,7 +19,6 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.LevelMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -30,11 +29,9 @@ import org.rocksdb.RocksDBException;
 public final class FileRewrite {
     private static final int ATTEMPTS_MAX = 3;
 
-    /** One compaction reads at most about this much, and its input stays until it has ended. */
-    private static final long COMPACTION_BYTES = 352 << 20;
-
     private final RocksDB db;
     private final Path directory;
+    private final long compactionBytesMax;
     private final ColumnFamilies families;
     private final Collection<Long> snapshots;
     private final Lock open;
@@ -53,9 +50,10 @@ public final class FileRewrite {
     }
 
     /** @param open keeps the database from closing */
-    FileRewrite(RocksDB db, Path directory, ColumnFamilies families, Collection<Long> snapshots, Lock open) {
+    FileRewrite(RocksDB db, NativeSettings settings, ColumnFamilies families, Collection<Long> snapshots, Lock open) {
         this.db = db;
-        this.directory = directory;
+        directory = settings.directory();
+        compactionBytesMax = settings.compactionBytesMax();
         this.families = families;
         this.snapshots = snapshots;
         this.open = open;
@@ -79,20 +77,16 @@ public final class FileRewrite {
             long bytes = replaced.stream()
                     .mapToLong(name -> directory.resolve(name).toFile().length())
                     .sum();
-            // The last snapshot keeps all old files.
-            long needed = bytes + Math.min(bytes, COMPACTION_BYTES);
+            // The last snapshot keeps all old files, and the input of a compaction stays until it has ended.
+            long needed = bytes + Math.min(bytes, compactionBytesMax);
             if (needed > availableBytes) {
                 throw new IOException(
                         "it needs " + ((needed >> 20) + 1) + " MiB of free space above the reserve, and has "
                                 + Math.max(0, availableBytes >> 20) + " MiB");
             }
-            try (var pin = new ReadOptions()) {
-                try {
-                    for (ColumnFamilyHandle family : families.pinHandles(pin)) {
-                        rewriteWithBlobs(family, options);
-                    }
-                } finally {
-                    families.unpin(pin);
+            try (ColumnFamilies.Pinned pinned = families.pinAll()) {
+                for (ColumnFamilyHandle family : pinned.handles()) {
+                    rewriteWithBlobs(family, options);
                 }
             }
         });

@@ -117,7 +117,7 @@ public final class StateDatabase {
             throw t;
         }
         ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
-        rewrite = new FileRewrite(db, directory, families, snapshots.values(), lifecycle.readLock());
+        rewrite = new FileRewrite(db, options, families, snapshots.values(), lifecycle.readLock());
         space = new DatabaseSpace(db, families, options);
         space.attach();
     }

@@ -73,7 +73,7 @@ final class StoredRanges {
         }
         readerOf(family).onRangeDeletion(range);
         if (mustCompact || compactions.isWorthwhile(family, range.lower, upper)) {
-            compactions.add(family, range.lower, upper, pinFamilies());
+            compactions.add(family, range.lower, upper, families.pinAll().release());
         }
         if (rangeDeletions.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
             families.shared().beginFlush(List.of(family));
@@ -82,17 +82,7 @@ final class StoredRanges {
 
     /** Begins to merge {@link SmallFiles} in the background. */
     void mergeSmallFiles(Path directory) {
-        compactions.merge(families.handles(), directory, pinFamilies());
-    }
-
-    /** Keeps the handles of the current families open until the result runs. */
-    private Runnable pinFamilies() {
-        var pin = new ReadOptions();
-        families.pin(pin);
-        return () -> {
-            families.unpin(pin);
-            pin.close();
-        };
+        compactions.merge(families.handles(), directory, families.pinAll().release());
     }
 
     /**
