@@ -33,8 +33,9 @@ import org.slf4j.Logger;
  */
 public final class SharedSpace {
     private static final Logger LOG = ForeignText.logger(Logging.STATE_NAME);
-    private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
+    private static final long PAUSE_NANOS_MIN = Duration.ofMillis(5).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+    private static final long SMALL_MARGIN_BYTES = 16 << 20;
 
     private final SharedVolume volume;
     private final List<Database> databases = new CopyOnWriteArrayList<>();
@@ -121,8 +122,8 @@ public final class SharedSpace {
         }
         compactions.sort(Comparator.reverseOrder());
         long largest = compactions.stream().limit(2).mapToLong(bytes -> bytes).sum();
-        // A compaction writes on for a while after it was aborted.
-        long margin = largest / 4;
+        // An aborted compaction writes up to a thousand more rows, which is much of a small compaction.
+        long margin = Math.max(largest / 4, Math.min(largest * 2 / 3, SMALL_MARGIN_BYTES));
         volume.claimForStates(memtables + largest + margin);
         long spare = volume.freeBytes() - volume.floorBytes() - memtables - margin;
         hasRoom = spare >= largest;
