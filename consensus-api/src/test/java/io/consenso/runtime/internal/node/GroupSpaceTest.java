@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
-import io.consenso.spi.StateDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.spi.Entry;
+import io.consenso.spi.StateDisk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +34,12 @@ class GroupSpaceTest {
     void entriesWaitForAStateOnDiskOnlyAsFarAsTheDiskHasRoom() {
         assertThat(queued(true, 64 << 20, true, 0)).isEqualTo(4);
         assertThat(queued(true, -1, true, 0)).as("on a full disk").isEqualTo(1);
-        assertThat(queued(true, 64 << 20, true, 1)).as("while the state keeps up").isEqualTo(100);
-        assertThat(queued(true, 64 << 20, false, 0)).as("while the state is held").isEqualTo(100);
+        assertThat(queued(true, 64 << 20, true, 1))
+                .as("while the state keeps up")
+                .isEqualTo(100);
+        assertThat(queued(true, 64 << 20, false, 0))
+                .as("while the state is held")
+                .isEqualTo(100);
         assertThat(queued(true, 64L << 30, true, 0)).as("with much room").isEqualTo(100);
         assertThat(queued(false, 0, true, 0)).as("for a state in memory").isEqualTo(100);
     }

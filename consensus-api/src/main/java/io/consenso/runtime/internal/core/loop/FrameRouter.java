@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.loop;
 
-import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.internal.core.apply.AppliedState;
 import io.consenso.runtime.internal.core.log.LogMemory;
 import io.consenso.runtime.internal.core.log.PeerStorages;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
