@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -70,6 +71,7 @@ final class EraseCommandTest {
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Map<String, Replica> replicas = new TreeMap<>();
     private EngineFactory<?> engine = Raft.engine();
+    private final ReplicaOptions.Builder options = ReplicaOptions.builder();
 
     private static final class People extends RocksStateMachine<String, Bytes, String, Bytes> {
         /** A codec that can fail, so that snapshots keep examples of the commands of timers. */
@@ -142,13 +144,18 @@ final class EraseCommandTest {
      * occurrence in each block as it is, except for short matches by chance. So any third of a text counts.
      */
     private Map<String, Path> search(Path root) throws IOException {
+        return search(root, "");
+    }
+
+    private Map<String, Path> search(Path root, String suffix) throws IOException {
         Map<String, Path> found = new TreeMap<>();
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 try {
-                    String content =
-                            attributes.isRegularFile() ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+                    boolean isSearched =
+                            attributes.isRegularFile() && file.toString().endsWith(suffix);
+                    String content = isSearched ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
                     secrets.forEach((place, text) -> {
                         if (IntStream.of(0, 10, 20).anyMatch(at -> content.contains(text.substring(at, at + 12)))) {
                             found.put(place, file);
@@ -179,8 +186,7 @@ final class EraseCommandTest {
         Replica.Builder builder = node.replica("people")
                 .engine(engine)
                 .stateMachine(new People())
-                .options(ReplicaOptions.builder()
-                        .servesClients(true)
+                .options(options.servesClients(true)
                         .requestTimeout(LONG)
                         .archive(work.resolve("archive").toString())
                         .build());
@@ -248,6 +254,12 @@ final class EraseCommandTest {
             run(a, "put filler" + i + " " + "x".repeat(8_000));
         }
         Stream.of("a", "b", "d").forEach(id -> replicas.get(id).checkpoint().join());
+        // The journal has all texts as they are. The search must also find them in the files that are compressed.
+        assertThat(search(work.resolve("data/a"), ".sst")).containsKeys("key", "value", "index", "range", "stale");
+        assertThat(search(work.resolve("data/a"), ".blob")).containsKey("blob");
+        consenso(0, "backup", work.resolve("earlier").toString());
+        assertThat(search(work.resolve("earlier")))
+                .containsKeys("key", "value", "index", "range", "stale", "blob", "timer", "alarm");
         delete(a);
         // The session of this replica keeps its last reply.
         assertThat(get(replicas.get("b"), "r")).isEqualTo(secrets.get("reply"));
@@ -270,6 +282,31 @@ final class EraseCommandTest {
         start("b");
         start("c");
         assertThat(get(start("a"), "count")).isEqualTo(Integer.toString(written));
+    }
+
+    @Test
+    void theArchiveLosesErasedDataWhenItsEarlierSnapshotsExpire() throws Exception {
+        options.archiveRetention(Duration.ofSeconds(2));
+        Path archive = work.resolve("archive");
+        Replica a = startGroup();
+        plant(a);
+        checkpointUntil(a, () -> search(archive, "/0").containsKey("stale"));
+        delete(a);
+        run(a, "delete r");
+
+        a.admin().eraseDeleted().join();
+
+        checkpointUntil(a, () -> search(archive).isEmpty());
+    }
+
+    /** An archive copies and expires snapshots only while the group is active. */
+    private void checkpointUntil(Replica a, Callable<Boolean> isDone) throws Exception {
+        long deadline = System.nanoTime() + LONG.toNanos();
+        while (!isDone.call()) {
+            assertThat(deadline - System.nanoTime()).as("time left").isPositive();
+            run(a, "put tick " + System.nanoTime());
+            Stream.of("a", "b").forEach(id -> replicas.get(id).checkpoint().join());
+        }
     }
 
     @Test
