@@ -89,6 +89,27 @@ class FullVolumesTest extends DirectoryTest {
     }
 
     @Test
+    void aFullMemberDropsItsOwnLogUnderANewLeader() {
+        PeerId leader = startWithState();
+        PeerId behind = others(leader).get(0);
+        append(leader, 60, 1_000);
+        cluster.awaitConverged(SOON);
+        long held = log(behind).lastIndex();
+        node(behind).disk().lowOnSpace(true);
+        append(leader, 60, 1_000);
+        cluster.await(
+                cluster.replica(leader)
+                        .orElseThrow()
+                        .transferLeadership(others(leader).get(1)),
+                SOON);
+        run(1_000);
+
+        freeSpaceBeside(leader);
+
+        assertThat(log(behind).floor().index()).isGreaterThanOrEqualTo(held);
+    }
+
+    @Test
     void aRoutineSnapshotKeepsMoreThanTheTrailingEntries() throws IOException {
         PeerId leader = startWithState();
         PeerId behind = others(leader).get(0);
