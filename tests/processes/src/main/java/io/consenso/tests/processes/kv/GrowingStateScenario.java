@@ -112,10 +112,20 @@ public final class GrowingStateScenario implements Scenario {
             requirePhotos(0, PhotoNode.PHOTOS_OF_ALBUM);
 
             for (String id : FOUNDERS) {
-                Files.createFile(volumes.reach(cluster.path(id)).resolve("USE-RESERVE"));
+                releaseReserve(id);
             }
             long began = System.nanoTime();
             complete("the deletions", LongStream.range(0, albums).filter(album -> album % 2 == 0), Bytes::ofLong);
+            // As the manual says: the albums that this member had missed may have taken the released space.
+            long[] releasedAt = {began};
+            cluster.await("the deletions on all nodes", Duration.ofMillis(200), () -> {
+                if (System.nanoTime() - releasedAt[0] >= 2 * LASTING.toNanos()) {
+                    releasedAt[0] = System.nanoTime();
+                    print("  released more of the reserve of c");
+                    releaseReserve("c");
+                }
+                return haveCaughtUp();
+            });
             // This is more than the reserve, so it fits only if the space of the deleted rows returns.
             long end = albums + albums / 3;
             complete("new albums", LongStream.range(albums, end), PhotoNode::album);
@@ -127,6 +137,10 @@ public final class GrowingStateScenario implements Scenario {
                 }
             }
             cluster.await("the nodes to apply the same entries", Duration.ofMillis(200), this::haveCaughtUp);
+        }
+
+        private void releaseReserve(String id) throws IOException {
+            Files.write(volumes.reach(cluster.path(id)).resolve("USE-RESERVE"), new byte[0]);
         }
 
         /** Returns how many albums were sent. Those that have failed are still waiting. */
