@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Effects;
 import io.consenso.MigratingState;
 import io.consenso.internal.disk.ErasableState.Step;
+import io.consenso.storage.rocksdb.internal.state.batch.IdempotencyKeys;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.FileRewrite;
@@ -33,6 +34,7 @@ final class OpenTables {
     private final StateDatabase database;
     private final IndexedBatch batch;
     private final Manifest manifest;
+    private final IdempotencyKeys idempotencyKeys;
     private final Collection<Table<?, ?>> declared;
     private final IndexPlan plan;
     private final Map<Integer, MigrationCheck> checks = new HashMap<>();
@@ -67,6 +69,7 @@ final class OpenTables {
             new IndexMarks(batch).revokeAll();
         }
         migration = RunningMigration.load(database, batch);
+        idempotencyKeys = new IdempotencyKeys(batch);
         byte[] stored = database.get(null, StateDatabase.OWN_FAMILY, VERSION);
         version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
         manifest.require(version);
@@ -97,8 +100,13 @@ final class OpenTables {
         return version;
     }
 
-    boolean isMigrating() {
-        return migration != null;
+    IdempotencyKeys idempotencyKeys() {
+        return idempotencyKeys;
+    }
+
+    /** Returns whether there are rows that the application cannot write to a stream. */
+    boolean hasHiddenRows() {
+        return migration != null || !idempotencyKeys.isEmpty();
     }
 
     CommandTables begin(@Nullable Effects digest) {
@@ -248,7 +256,7 @@ final class OpenTables {
         indexes = new Indexes(plan, ofStream, database, batch);
         var loader = new StreamImport(batch, indexes);
         try {
-            if (RowStream.isOfMigration(stream)) {
+            if (RowStream.hasHiddenRows(stream)) {
                 RowStream.read(stream, loader);
             } else {
                 application.read(stream, loader);
@@ -261,6 +269,7 @@ final class OpenTables {
         manifest.clear();
         manifest.require(ofStream);
         migration = RunningMigration.load(database, batch);
+        idempotencyKeys.load();
         storeVersion(ofStream);
         batch.write();
     }
@@ -276,6 +285,7 @@ final class OpenTables {
 
     private void deleteAllRows() {
         familyNames().forEach(table -> batch.deleteRange(table, KeyRange.ALL));
+        IdempotencyKeys.FAMILIES.forEach(family -> batch.deleteRange(family, KeyRange.ALL));
         new IndexMarks(batch).revokeAll();
         batch.save();
     }

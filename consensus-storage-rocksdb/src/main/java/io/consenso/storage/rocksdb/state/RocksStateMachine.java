@@ -18,6 +18,7 @@ import io.consenso.internal.disk.ErasableState;
 import io.consenso.internal.disk.RowOffers;
 import io.consenso.internal.disk.TableCodec;
 import io.consenso.internal.metrics.MetricSource;
+import io.consenso.storage.rocksdb.internal.state.batch.IdempotencyKeys;
 import io.consenso.storage.rocksdb.internal.state.batch.ReservedFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.DatabaseMetrics;
 import io.consenso.storage.rocksdb.internal.state.database.LiveFiles;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,11 +71,17 @@ import org.rocksdb.DBOptions;
  */
 public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C, Q, R, E>
         implements DiskStateMachine, ViewableState {
+    private static final Duration DAY = Duration.ofDays(1);
+
     private final Map<String, Table<?, ?>> declared = new HashMap<>();
     private final List<TableIndex<?, ?, ?>> declaredIndexes;
     private final MigratingState migrating = new Migrating();
     private volatile @Nullable OpenTables open;
     private @Nullable CommandTables current;
+
+    /** Null unless the command in progress has an idempotency key that is not known yet. */
+    private IdempotencyKeys.@Nullable NewKey newKey;
+
     private @Nullable IndexPlan plan;
     private boolean isMigratingAsked;
 
@@ -115,6 +123,31 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     /** Answers a query. Runs on any thread, in parallel with commands and other queries. By default, rejects it. */
     protected R answer(Q query, TableView view) {
         return super.answer(query);
+    }
+
+    /**
+     * Returns the idempotency key of a command, with which a caller can repeat it safely; by default none. A command with a
+     * known key is not applied. It gets the first outcome again, whether that was a reply or a rejection. Another command
+     * with that key is rejected with the code {@code IDEMPOTENCY_KEY_REUSED}. Commands are equal if their bytes are.
+     *
+     * <p>A rejection with the code {@code TOO_EARLY} or {@code NO_INDEX} is not remembered. Commands without a session,
+     * such as those of timers, have no key. A key has 1 to 1,024 bytes in UTF-8, and is unique within its group.
+     *
+     * @param version the version of the group. The keys are part of the state, so an existing application returns them
+     *     only from a new version on
+     */
+    protected Optional<String> idempotencyKey(C command, int version) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns for how long in log time a new {@linkplain #idempotencyKey idempotency key} is known; by default a day. Later
+     * commands then remove its rows, a few at a time.
+     *
+     * @param version the version of the group. Change the result only from a new version on
+     */
+    protected Duration idempotencyKeyRetention(int version) {
+        return DAY;
     }
 
     /** Receives {@link #sessionExpired(long, long)}. If it throws, its writes are undone. */
@@ -196,7 +229,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     /**
      * Writes a snapshot as a stream, while the group cannot use directories; see {@link #directoriesFrom}. Override it if
      * some members still run the earlier state machine. By default, writes all rows. Neither this method nor {@link
-     * #readSnapshot} is used for a stream in the middle of a migration.
+     * #readSnapshot} is used for a stream in the middle of a migration, or with idempotency keys.
      */
     protected void writeSnapshot(TableView view, OutputStream out) throws IOException {
         view.writeTo(out);
@@ -217,6 +250,27 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     public final Bytes apply(Command command) {
         lastIndex = command.index();
         OpenTables state = state();
+        IdempotencyKeys keys = state.idempotencyKeys();
+        keys.removeExpired(command.timeMillis());
+        try {
+            Bytes reply = applyAndSave(command, state);
+            if (newKey != null) {
+                keys.rememberReply(newKey, reply, digest(state));
+            }
+            return reply;
+        } catch (IdempotencyKeys.KnownReply known) {
+            return known.reply();
+        } catch (Exception e) {
+            if (newKey != null) {
+                keys.rememberRejection(newKey, e);
+            }
+            throw e;
+        } finally {
+            newKey = null;
+        }
+    }
+
+    private Bytes applyAndSave(Command command, OpenTables state) {
         CommandTables tables = begin(state);
         try {
             Bytes reply = super.apply(command);
@@ -234,7 +288,15 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     @Override
     protected final R apply(C command, CommandContext<C, E> context) {
-        return apply(command, Objects.requireNonNull(current), context);
+        CommandTables tables = Objects.requireNonNull(current);
+        int version = tables.version();
+        // A timer fires only once, and may well repeat the command that has set it.
+        Optional<String> key = context.command().session() == 0 ? Optional.empty() : idempotencyKey(command, version);
+        if (key.isPresent()) {
+            newKey = state().idempotencyKeys()
+                    .requireNew(key.get(), context.command(), idempotencyKeyRetention(version));
+        }
+        return apply(command, tables, context);
     }
 
     @Override
@@ -316,9 +378,13 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     private CommandTables begin(OpenTables state) {
-        // Below that version, some members may run another state machine, which adds no writes to its digest.
-        current = state.begin(state.version() >= directoriesFrom() ? effects() : null);
+        current = state.begin(digest(state));
         return current;
+    }
+
+    private @Nullable Effects digest(OpenTables state) {
+        // Below that version, some members may run another state machine, which adds no writes to its digest.
+        return state.version() >= directoriesFrom() ? effects() : null;
     }
 
     private void end(OpenTables state, CommandTables tables) {
@@ -394,13 +460,13 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public final Snapshot snapshot() {
         SnapshotView view = takeView(lastIndex);
-        boolean isMigrating = state().isMigrating();
+        boolean hasHiddenRows = state().hasHiddenRows();
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 try {
-                    if (isMigrating) {
-                        view.writeTo(out);
+                    if (hasHiddenRows) {
+                        RowStream.writeSnapshot(view, out);
                     } else {
                         writeSnapshot(view, out);
                     }

@@ -1,0 +1,239 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.ConsensusException.Rejected;
+import io.consenso.ReplicatedState;
+import io.consenso.storage.rocksdb.internal.state.batch.IdempotencyKeys;
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class IdempotencyKeysTest {
+    private static final long DAY = Duration.ofDays(1).toMillis();
+    private static final Consumer<Tables> MUST_NOT_RUN = IdempotencyKeysTest::failBecauseApplied;
+
+    private Builds builds;
+    private ScriptedMachine machine;
+    private long now = 1_000;
+    private int keysFrom = 1;
+
+    /** The key of a command is the text before its colon. The application's own stream is empty. */
+    private class Keyed extends ScriptedMachine {
+        Keyed() {
+            super(A);
+        }
+
+        @Override
+        protected Optional<String> idempotencyKey(String text, int version) {
+            return Optional.of(text)
+                    .filter(any -> version >= keysFrom && text.contains(":"))
+                    .map(any -> text.substring(0, text.indexOf(':')));
+        }
+
+        @Override
+        protected void writeSnapshot(TableView view, OutputStream out) {}
+
+        @Override
+        protected void readSnapshot(InputStream in, TableLoader tables) {}
+    }
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        builds = new Builds(directory);
+        machine = builds.open(new Keyed());
+    }
+
+    @AfterEach
+    void close() {
+        builds.close();
+    }
+
+    private String send(String text, Consumer<Tables> code) {
+        return send(machine, text, code);
+    }
+
+    /** Returns the reply, or the text that a caller gets for the exception. */
+    private String send(ScriptedMachine target, String text, Consumer<Tables> code) {
+        target.command = code;
+        try {
+            return target.apply(new Command(1, 0, now, 0, 7, Bytes.ofUtf8(text)))
+                    .toUtf8();
+        } catch (RuntimeException e) {
+            return "rejected: " + Rejected.by(e).getMessage();
+        }
+    }
+
+    private static void failBecauseApplied(Tables tables) {
+        throw new AssertionError("the command was applied again, to " + ScriptedMachine.rows(tables));
+    }
+
+    private static Consumer<Tables> put(String key) {
+        return tables -> tables.put(ScriptedMachine.A, key, "");
+    }
+
+    private static Consumer<Tables> fail(RuntimeException thrown) {
+        return put("undone").andThen(tables -> {
+            throw thrown;
+        });
+    }
+
+    private long storedRows() {
+        SnapshotView view = (SnapshotView) machine.view(1);
+        try {
+            return IdempotencyKeys.FAMILIES.stream()
+                    .mapToLong(family -> view.rows(family, KeyRange.ALL).count())
+                    .sum();
+        } finally {
+            view.release();
+        }
+    }
+
+    private static ScriptedMachine stream(ScriptedMachine from, ScriptedMachine to) throws IOException {
+        var out = new ByteArrayOutputStream();
+        ReplicatedState.Snapshot snapshot = from.snapshot();
+        snapshot.writeTo(out);
+        snapshot.release();
+        to.restore(new ByteArrayInputStream(out.toByteArray()));
+        return to;
+    }
+
+    @Test
+    void aKnownKeyGetsItsFirstOutcomeAlsoFromFilesAndFromAStream() throws IOException {
+        Map<String, String> first = Map.of(
+                "a:paid", send("a:paid", put("paid")),
+                "b:declined", send("b:declined", fail(new Rejected("NO_FUNDS", "3 are missing"))),
+                "c:bug", send("c:bug", fail(new IllegalStateException("a bug"))));
+        assertThat(first.values())
+                .containsExactlyInAnyOrder(
+                        "a:paid",
+                        "rejected: [code=NO_FUNDS] 3 are missing",
+                        "rejected: java.lang.IllegalStateException: a bug");
+
+        ScriptedMachine used = builds.open(new Keyed());
+        send(used, "d:replaced", put("replaced"));
+        for (var copy : new ScriptedMachine[] {machine, builds.restart(machine, new Keyed()), stream(machine, used)}) {
+            first.forEach((text, outcome) ->
+                    assertThat(send(copy, text, MUST_NOT_RUN)).isEqualTo(outcome));
+            assertThat(copy.rows()).isEqualTo("paid=");
+            assertThat(send(copy, "d:new", put("new"))).isEqualTo("d:new");
+        }
+    }
+
+    @Test
+    void anotherCommandWithAKnownKeyIsRejectedAndChangesNothing() {
+        send("a:1", put("a"));
+        assertThat(send("a:2", MUST_NOT_RUN)).contains("[code=IDEMPOTENCY_KEY_REUSED]");
+        assertThat(send("a:1", MUST_NOT_RUN)).isEqualTo("a:1");
+    }
+
+    @Test
+    void anEmptyOrOverlongKeyIsRejected() {
+        assertThat(send(":1", MUST_NOT_RUN)).contains("[code=BAD_IDEMPOTENCY_KEY]");
+        assertThat(send("k".repeat(1_025) + ":1", MUST_NOT_RUN)).contains("[code=BAD_IDEMPOTENCY_KEY]");
+        assertThat(send("k".repeat(1_024) + ":1", put("a"))).endsWith(":1");
+    }
+
+    @Test
+    void aRejectionThatSaysNotYetIsNotRemembered() {
+        assertThat(send("a:1", fail(new Rejected("TOO_EARLY", "wait")))).contains("wait");
+        assertThat(send("a:1", fail(new Rejected("NO_INDEX", "index")))).contains("index");
+        assertThat(send("a:1", put("a"))).isEqualTo("a:1");
+    }
+
+    @Test
+    void theCommandOfATimerIsAppliedEvenIfItsKeyIsKnown() {
+        send("a:1", put("caller"));
+        machine.run("a:1", put("timer"));
+        assertThat(machine.rows()).isEqualTo("caller= timer=");
+    }
+
+    @Test
+    void nothingIsStoredBeforeTheVersionThatNamesKeys() throws IOException {
+        keysFrom = 2;
+        ScriptedMachine plain = builds.open(new ScriptedMachine(ScriptedMachine.A));
+        send(plain, "a:1", put("a"));
+        send("a:1", put("a"));
+        assertThat(machine.canonical()).isEqualTo(plain.canonical());
+
+        machine.versionRaised(2);
+        send("a:1", put("b"));
+        send("a:1", MUST_NOT_RUN);
+        assertThat(machine.rows()).isEqualTo("a= b=");
+    }
+
+    @Test
+    void keysExpireAfterADayAndAnyCommandRemovesAFew() {
+        for (int i = 0; i < 40; i++) {
+            send(i + ":1", put("a"));
+        }
+        now += DAY - 1;
+        assertThat(send("0:1", MUST_NOT_RUN)).isEqualTo("0:1");
+        assertThat(storedRows()).isEqualTo(2 * 40);
+
+        now++;
+        send("without a key", fail(new Rejected("no")));
+        assertThat(storedRows()).isEqualTo(2 * 24);
+        // Its old rows are still there, and their removal must not take the new ones along.
+        assertThat(send("39:2", put("b"))).isEqualTo("39:2");
+        assertThat(send("39:2", MUST_NOT_RUN)).isEqualTo("39:2");
+        assertThat(send("39:2", MUST_NOT_RUN)).isEqualTo("39:2");
+        assertThat(storedRows()).isEqualTo(2);
+    }
+
+    @Test
+    void replicasCompareEverythingButTheTextOfARejection() throws IOException {
+        ScriptedMachine other = builds.open(new Keyed());
+        send("a:1", fail(new Rejected("one wording")));
+        assertThat(machine.canonical()).isNotEqualTo(other.canonical());
+        send(other, "a:1", fail(new Rejected("another wording")));
+        assertThat(machine.canonical()).isEqualTo(other.canonical());
+    }
+
+    @Test
+    void aReplicaThatRestartsKeepsTheRowsOfOneThatDoesNot() throws IOException {
+        var random = new SplittableRandom(1);
+        Map<String, Long> expiries = new HashMap<>();
+        ScriptedMachine restarted = builds.open(new Keyed());
+        for (int step = 0; step < 2_000; step++) {
+            now += random.nextInt(100) == 0 ? random.nextLong(2 * DAY) : random.nextLong(1_000);
+            String text = random.nextInt(200) + ":1";
+            boolean isNew = expiries.getOrDefault(text, 0L) <= now;
+            if (isNew) {
+                expiries.put(text, now + DAY);
+            }
+            int[] calls = {0};
+            Consumer<Tables> code = random.nextBoolean() ? put(text) : fail(new Rejected("at " + step));
+            Consumer<Tables> counted = tables -> {
+                calls[0]++;
+                code.accept(tables);
+            };
+            assertThat(send(restarted, text, counted)).isEqualTo(send(text, counted));
+            assertThat(calls[0]).as("step " + step).isEqualTo(isNew ? 2 : 0);
+            if (step % 200 == 0) {
+                ScriptedMachine before = restarted;
+                restarted = builds.restart(before, new Keyed());
+                before.close();
+            }
+        }
+        assertThat(restarted.canonical()).isEqualTo(machine.canonical());
+    }
+}
