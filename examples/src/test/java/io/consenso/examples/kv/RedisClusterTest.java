@@ -5,7 +5,9 @@ package io.consenso.examples.kv;
 import static io.consenso.examples.kv.ClusterNodes.HOST;
 import static io.consenso.examples.kv.ClusterNodes.IDS;
 import static io.consenso.examples.kv.ClusterNodes.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.consenso.examples.kv.internal.cluster.Slots;
@@ -40,6 +42,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.args.ExpiryOption;
+import redis.clients.jedis.commands.ProtocolCommand;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisMovedDataException;
 import redis.clients.jedis.params.SetParams;
@@ -102,6 +105,21 @@ class RedisClusterTest {
                 assertThat(jedis.set(key, key)).isEqualTo("OK");
             }
         });
+    }
+
+    @Test
+    void aConditionalDeleteGoesToTheMasterOfItsKey() {
+        String key = keyLedBy("b");
+        ProtocolCommand delex = () -> "DELEX".getBytes(UTF_8);
+        ProtocolCommand delifeq = () -> "DELIFEQ".getBytes(UTF_8);
+        jedis.set(key, "token");
+        assertThatThrownBy(() -> nodes.call("a", a -> a.sendCommand(delifeq, key, "token")))
+                .isInstanceOf(JedisMovedDataException.class);
+        assertThat(nodes.<Object>call("b", b -> b.sendCommand(delifeq, key, "other")))
+                .isEqualTo(0L);
+        assertThat(nodes.<Object>call("b", b -> b.sendCommand(delex, key, "IFEQ", "token")))
+                .isEqualTo(1L);
+        assertThat(jedis.exists(key)).isFalse();
     }
 
     @Test

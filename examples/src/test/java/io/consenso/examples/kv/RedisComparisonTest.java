@@ -244,8 +244,9 @@ class RedisComparisonTest {
     void aritiesFlagsAndKeysOfCommands() throws IOException {
         String ours = RespClient.exchange(port, "COMMAND\n");
         for (Verb verb : Verb.values()) {
-            // Redis has changed the flags of ECHO within version 7.
-            if (verb.kind() != Verb.Kind.ADMINISTRATION && verb != Verb.ECHO) {
+            // Redis has changed the flags of ECHO within version 7, and that version has no conditional deletes.
+            if (verb.kind() != Verb.Kind.ADMINISTRATION
+                    && !List.of(Verb.ECHO, Verb.DELEX, Verb.DELIFEQ).contains(verb)) {
                 String theirs = RespClient.exchange(redisPort, "COMMAND INFO " + verb + "\n");
                 assertThat(ours).contains(theirs.replaceFirst("(?s)\\*1\r\n\\*10(.*?(:-?\\d+\r\n){3}).*", "*6$1"));
             }

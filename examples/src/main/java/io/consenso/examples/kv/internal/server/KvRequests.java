@@ -50,6 +50,8 @@ final class KvRequests {
             case GETSET -> setCommand(args.get(0), args.get(1), new SetMode(Condition.ALWAYS, true));
             case GETDEL -> new KvCommand(Op.GETDEL, args);
             case DEL, UNLINK -> new KvCommand(Op.DEL, args);
+            case DELEX -> args.size() == 1 ? new KvCommand(Op.DEL, args) : deleteIf(request);
+            case DELIFEQ -> deleteIfEqual(args.get(0), args.get(1));
             case INCR -> increment(args.get(0), 1);
             case DECR -> increment(args.get(0), -1);
             case INCRBY -> increment(args.get(0), number(args.get(1)));
@@ -86,11 +88,42 @@ final class KvRequests {
 
     /** Returns what converts the reply of the store to that of the request. */
     static UnaryOperator<Reply> finish(Verb verb) {
-        return verb == Verb.TYPE ? KvRequests::typeOf : UnaryOperator.identity();
+        return switch (verb) {
+            case TYPE -> KvRequests::typeOf;
+            case DELEX, DELIFEQ -> KvRequests::deletedCount;
+            default -> UnaryOperator.identity();
+        };
+    }
+
+    private static Reply deletedCount(Reply set) {
+        if (set instanceof Reply.Nil) {
+            return new Reply.Int(0);
+        }
+        return set.equals(Reply.Status.OK) ? new Reply.Int(1) : set;
     }
 
     private static Reply typeOf(Reply exists) {
         return exists instanceof Reply.Int count ? new Reply.Status(count.value() == 0 ? "none" : "string") : exists;
+    }
+
+    private static KvCommand deleteIf(Request request) throws Refusal {
+        if (request.size() != 4) {
+            throw Refusal.arity("delex");
+        }
+        return switch (request.option(2)) {
+            case "IFEQ" -> deleteIfEqual(request.word(1), request.word(3));
+            case "IFNE", "IFDEQ", "IFDNE" -> throw new Refusal("ERR this store supports only the condition IFEQ");
+            default -> throw new Refusal("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+        };
+    }
+
+    /**
+     * Returns a SET whose value has already expired, so the same command removes the key. Unlike an operation of its
+     * own, this needs no new version of the store. Like every SET, it is refused while the store is full.
+     */
+    private static KvCommand deleteIfEqual(Bytes key, Bytes expected) {
+        Bytes mode = new SetMode(Condition.EQUAL, false).encode();
+        return new KvCommand(Op.SET_UNTIL, Bytes.ofLong(0), key, Bytes.EMPTY, mode, expected);
     }
 
     private static KvCommand set(Request request) throws Refusal {

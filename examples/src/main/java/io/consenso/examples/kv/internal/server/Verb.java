@@ -31,6 +31,8 @@ public enum Verb {
     GETSET(3, Kind.STORE, "write denyoom fast"),
     GETDEL(2, Kind.STORE, "write fast"),
     DEL(-2, Kind.STORE, "write"),
+    DELEX(-2, Kind.STORE, "write fast"),
+    DELIFEQ(3, Kind.STORE, "write"),
     UNLINK(-2, Kind.STORE, "write fast"),
     INCR(2, Kind.STORE, "write denyoom fast"),
     DECR(2, Kind.STORE, "write denyoom fast"),

@@ -128,6 +128,44 @@ class RedisRulesTest {
         assertThat(raw("SETEX k 9 v\nTYPE k\nUNLINK k\n")).isEqualTo("+OK\r\n+string\r\n:1\r\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"DELEX k IFEQ", "delex k ifeq", "DELIFEQ k"})
+    void onlyTheHolderReleasesALock(String release) throws IOException {
+        stop();
+        // Members of 0.6 know this version.
+        start(3);
+        assertThat(raw(release + " ''\nSET k a NX EX 90\n" + release + " b\nGET k\nTTL k\n"))
+                .isEqualTo(":0\r\n+OK\r\n:0\r\n" + bulk("a") + ":90\r\n");
+        assertThat(raw(release + " a\n" + release + " a\nINFO memory\n"))
+                .startsWith(":1\r\n:0\r\n")
+                .contains("used_memory:0\r\n");
+        assertThat(raw("MULTI\nSET k a\n" + release + " b\n" + release + " a\nEXISTS k\nSETNX k b\nTTL k\nEXEC\n"))
+                .endsWith("*6\r\n+OK\r\n:0\r\n:1\r\n:0\r\n:1\r\n:-1\r\n");
+        assertThat(raw("WATCH k\nMULTI\n" + release + " b\nEXEC\nGET k\n")).endsWith(ABORTED + bulk("b"));
+    }
+
+    @Test
+    void aConditionalDeleteThatIsRefusedKeepsTheKey() throws IOException {
+        raw("SET k a\n");
+        assertThat(raw("DELEX\nDELEX k IFEQ\nDELEX k IFEQ a a\n"))
+                .isEqualTo("-ERR wrong number of arguments for 'delex' command\r\n".repeat(3));
+        assertThat(raw("DELIFEQ k\nDELIFEQ k a a\n"))
+                .isEqualTo("-ERR wrong number of arguments for 'delifeq' command\r\n".repeat(2));
+        assertThat(raw("DELEX k IF a\n")).isEqualTo("-ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE\r\n");
+        assertThat(raw("DELEX k IFNE b\nDELEX k IFDEQ b\nDELEX k ifdne b\n"))
+                .isEqualTo("-ERR this store supports only the condition IFEQ\r\n".repeat(3));
+        assertThat(raw("CONFIG SET maxmemory 1\nDELEX k IFEQ a\nDELIFEQ k a\nDELEX k\nDELEX k\n"))
+                .isEqualTo("+OK\r\n" + OOM + OOM + ":1\r\n:0\r\n");
+    }
+
+    @Test
+    void commandNamesTheKeyOfAConditionalDelete() throws IOException {
+        assertThat(raw("COMMAND\n"))
+                .contains(bulk("delex") + ":-2\r\n*2\r\n+write\r\n+fast\r\n:1\r\n:1\r\n:1\r\n")
+                .contains(bulk("delifeq") + ":3\r\n*1\r\n+write\r\n:1\r\n:1\r\n:1\r\n")
+                .hasSizeLessThan(Verb.DESCRIPTION_BYTES);
+    }
+
     @Test
     void aValueMayLookLikeHttp() throws IOException {
         assertThat(raw("SET /x HTTP/1.1\nSET post host:\n")).isEqualTo("+OK\r\n+OK\r\n");
