@@ -9,6 +9,7 @@ import io.consenso.examples.kv.internal.store.ContentDigest;
 import io.consenso.examples.kv.internal.store.Decimal;
 import io.consenso.examples.kv.internal.store.Expiries;
 import io.consenso.examples.kv.internal.store.Glob;
+import io.consenso.examples.kv.internal.store.GrowingValues;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.ExpireIf;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
@@ -66,6 +67,7 @@ public final class KvStore implements StateMachine {
     private final Expiries expiries = new Expiries();
     private final MemoryLimit limit = new MemoryLimit();
     private final LongestValue longest = new LongestValue();
+    private final GrowingValues growing = new GrowingValues();
     private final ContentDigest digest = new ContentDigest();
     private final StoreGauges gauges = new StoreGauges(longest, expiries);
     private final SnapshotRoom room;
@@ -404,10 +406,7 @@ public final class KvStore implements StateMachine {
         if (old.length() + tail.length() > KvCommand.VALUE_BYTES_MAX) {
             return Reply.error("string exceeds maximum allowed size (" + KvCommand.VALUE_BYTES_MAX + " bytes)");
         }
-        byte[] joined = new byte[old.length() + tail.length()];
-        old.copyTo(joined, 0);
-        tail.copyTo(joined, old.length());
-        Bytes value = Bytes.wrap(joined);
+        Bytes value = growing.append(old, tail);
         digest.addExtended(key, value, old);
         store(key, value);
         return new Reply.Int(value.length());
@@ -424,6 +423,7 @@ public final class KvStore implements StateMachine {
         map.clear();
         expiries.clear();
         longest.clear();
+        growing.clear();
         limit.count(-limit.usedBytes());
         digest.clear();
         return Reply.Status.OK;
@@ -469,6 +469,7 @@ public final class KvStore implements StateMachine {
             digest.remove(key, old);
             limit.count(-MemoryLimit.ofPair(key, old));
             longest.remove(old.length());
+            growing.remove(old);
         }
     }
 

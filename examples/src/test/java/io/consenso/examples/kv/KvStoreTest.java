@@ -5,6 +5,7 @@ package io.consenso.examples.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ReplicatedState;
@@ -16,11 +17,15 @@ import io.consenso.examples.kv.internal.store.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KvStoreTest {
     private final KvStore store = new KvStore();
@@ -219,6 +224,51 @@ class KvStoreTest {
             }
             assertThat(digest(store)).as("step %d", step).isEqualTo(digest(other));
         }
+    }
+
+    /** The lengths include those just below half a region and three regions of the heap. */
+    @ParameterizedTest
+    @CsvSource({"true, 200000", "true, 524200", "true, 3145650", "false, 3145728"})
+    void appendsBetweenOtherCommandsCopyALongValueOnlyAFewTimes(boolean isTransaction, int length) {
+        store.versionRaised(KvCommand.VERSION);
+        run(Op.MSET, "a", Bytes.wrap(new byte[length]), "b", Bytes.wrap(new byte[length]));
+        List<KvCommand> steps = new ArrayList<>();
+        Bytes tail = Bytes.ofUtf8("y");
+        for (int i = 0; i < 400; i++) {
+            Bytes key = Bytes.ofUtf8(i % 2 == 0 ? "a" : "b");
+            steps.add(new KvCommand(Op.APPEND, key, tail));
+            steps.add(new KvCommand(Op.APPEND, key, Bytes.EMPTY));
+            steps.add(new KvCommand(Op.STRLEN, key));
+            steps.add(new KvCommand(Op.INCRBY, key, Bytes.ofLong(1)));
+            steps.add(new KvCommand(Op.SET, key, tail, mode(Condition.EQUAL, false), tail));
+            steps.add(new KvCommand(Op.EXPIRE, key, Bytes.ofLong(1_000)));
+        }
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        if (isTransaction) {
+            run(Op.TRANSACTION, steps.stream().map(KvCommand::encode).toArray());
+        } else {
+            steps.forEach(step -> run(step.op(), step.args().toArray()));
+        }
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5L * length + (16 << 20));
+        assertThat(run(Op.GET, "b")).isEqualTo(Reply.bulk("\0".repeat(length) + "y".repeat(200)));
+    }
+
+    @Test
+    void anAppendChangesNeitherAnEarlierReplyNorASnapshot() throws IOException {
+        store.versionRaised(KvCommand.VERSION);
+        String head = "h".repeat(20_000);
+        set("k", head);
+        run(Op.APPEND, "k", "1");
+        ReplicatedState.Snapshot snapshot = store.snapshot();
+        Bytes get = new KvCommand(Op.GET, Bytes.ofUtf8("k")).encode();
+        Bytes append = new KvCommand(Op.APPEND, Bytes.ofUtf8("k"), Bytes.ofUtf8("2")).encode();
+        assertThat(run(Op.TRANSACTION, get, append, get))
+                .isEqualTo(new Reply.Array(List.of(Reply.bulk(head + "1"), integer(20_002), Reply.bulk(head + "12"))));
+
+        store.restore(new ByteArrayInputStream(written(snapshot)));
+        run(Op.APPEND, "k", "3");
+        assertThat(run(Op.GET, "k")).isEqualTo(Reply.bulk(head + "13"));
     }
 
     private static long digest(KvStore store) {

@@ -69,6 +69,13 @@ public final class MemoryLimit {
         return (bytes + unit - 1) & -unit;
     }
 
+    /** Returns the length up to which an array of this length can grow without needing a further region. */
+    static int longestInSameRegions(int length) {
+        int bytes = ARRAY_HEADER_BYTES + length;
+        int unit = bytes > REGION_BYTES / 2 ? REGION_BYTES : REGION_BYTES / 2;
+        return ((bytes + unit - 1) & -unit) - ARRAY_HEADER_BYTES;
+    }
+
     public void count(long bytes) {
         usedBytes += bytes;
     }
