@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * Finds the entry that a replica must reach before it counts as caught up: after its start, its addition, a fetched
  * snapshot and a repair. The commit index of a follower does not show that entry, because it covers only received
- * entries. So the replica requests one linearizable read. Loop lane only, except {@link #isReachedBy}.
+ * entries. So the replica requests one linearizable read. Loop lane only, except where noted.
  */
 public final class CatchUp extends LoopTask {
     private static final long UNKNOWN = Long.MAX_VALUE;
@@ -42,6 +42,12 @@ public final class CatchUp extends LoopTask {
     /** Returns whether a replica at this index has caught up. A witness has nothing to apply. Any thread. */
     public boolean isReachedBy(long index) {
         return !hasState || index >= goal;
+    }
+
+    /** Returns how many entries a replica at this index must still apply, or 0 if that is not known yet. Any thread. */
+    public long entriesAfter(long index) {
+        long known = goal;
+        return known == UNKNOWN ? 0 : Math.max(0, known - index);
     }
 
     private boolean isAsking() {

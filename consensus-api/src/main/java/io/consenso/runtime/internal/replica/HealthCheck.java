@@ -9,6 +9,9 @@ import io.consenso.runtime.internal.history.archive.Archiver;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.MemberReport;
 import io.consenso.spi.Storage;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +82,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private void addExplanations(List<String> found) {
+        replayProgress().ifPresent(found::add);
         boolean isCutOff = !parts.loop.current().isMember()
                 || parts.loop.end().progress().leader().isEmpty();
         var mismatches = parts.features.bootstrap.formation().mismatches();
@@ -149,6 +153,17 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     private Optional<String> lag() {
         return parts.features.catchUp.isReachedBy(parts.apply.appliedIndex())
                 ? Optional.empty()
-                : Optional.of("catches up with the leader");
+                : Optional.of(leads() ? "leads, and still applies its own log" : "catches up with the leader");
+    }
+
+    private boolean leads() {
+        return parts.loop.end().progress().leader().equals(Optional.of(context.self()));
+    }
+
+    /** Rounds up to one leading digit, because partitions report and log the explanations whenever they change. */
+    private Optional<String> replayProgress() {
+        long left = leads() ? parts.features.catchUp.entriesAfter(parts.apply.appliedIndex()) : 0;
+        long rounded = new BigDecimal(left, new MathContext(1, RoundingMode.UP)).longValue();
+        return left == 0 ? Optional.empty() : Optional.of("entries left to apply: at most " + rounded);
     }
 }

@@ -9,7 +9,9 @@ import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.Work;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a replica is ready only when it has caught up. */
@@ -98,6 +100,29 @@ class ReadinessTest extends ReplicaTest {
         assertThat(cluster.peers())
                 .filteredOn(this::isReady)
                 .allMatch(peer -> texts(peer).size() == 30);
+    }
+
+    @Test
+    void aLeaderThatReplaysShowsItsProgressButNotToTheAutopilot() {
+        proposeEach(start(3), 200);
+        cluster.peers().forEach(cluster::crash);
+        cluster.peers().forEach(this::restartSlowly);
+        runUntil(() -> cluster.leader().isPresent());
+        PeerId leader = cluster.leader().orElseThrow();
+        Set<String> shown = new HashSet<>();
+        Set<String> reported = new HashSet<>();
+
+        runUntil(() -> {
+            replica(leader).health().problem().ifPresent(shown::add);
+            replica(leader).healthWithoutAdvice().problem().ifPresent(reported::add);
+            return isReady(leader);
+        });
+
+        assertThat(reported).containsExactly("leads, and still applies its own log");
+        assertThat(shown)
+                .contains("leads, and still applies its own log; entries left to apply: at most 100")
+                .contains("leads, and still applies its own log; entries left to apply: at most 90")
+                .noneMatch(text -> text.matches(".*at most [1-9][1-9].*"));
     }
 
     @Test
