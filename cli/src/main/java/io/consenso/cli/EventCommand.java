@@ -63,8 +63,7 @@ abstract class EventCommand extends GroupCommand {
         int run(Admin admin) {
             admin.skipEvent(consumer, EventPosition.parse(position)).join();
             return print(
-                    "the consumer " + consumer + " has skipped the event before " + position,
-                    Map.of("skipped", position));
+                    "the consumer " + consumer + " has skipped the event " + position, Map.of("skipped", position));
         }
 
         /** The position has the id of its partition. */

@@ -33,7 +33,8 @@ class EventCommandTest {
             assertThat(nodes.run(1, before.get(2) + " @a --group=orders.1-of-4"))
                     .contains("nothing is skipped");
 
-            assertThat(nodes.await(0, before.get(2) + " @a")).contains("has skipped");
+            assertThat(nodes.await(0, before.get(2) + " @a"))
+                    .contains(before.get(2).replace("skip-event hook", "has skipped the event"));
             List<String> after = offeredSkips(nodes);
             assertThat(after)
                     .contains(before.get(0), before.get(1), before.get(3))

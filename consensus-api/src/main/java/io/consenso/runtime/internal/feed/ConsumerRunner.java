@@ -196,7 +196,7 @@ final class ConsumerRunner {
 
         void skip(Skip skip) {
             LOG.warn(
-                    "{}: the consumer {} skips the event before {} at the request of an administrator",
+                    "{}: the consumer {} skips the event {} at the request of an administrator",
                     context.name(),
                     name,
                     skip.event());
@@ -232,7 +232,7 @@ final class ConsumerRunner {
         private boolean deliver(FeedEvent<Bytes> event) {
             Throwable thrown = call(() -> handler.handle(event));
             if (thrown != null) {
-                pause("fails at the event before " + event.next() + ", and tries it again", thrown, false);
+                pause("fails at the event " + event.next() + ", and tries it again", thrown, false);
                 return false;
             }
             advanceTo(event.next());

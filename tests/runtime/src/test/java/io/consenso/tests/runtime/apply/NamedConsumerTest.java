@@ -251,7 +251,7 @@ class NamedConsumerTest extends NotesTest {
     }
 
     private EventPosition failing(PeerId leader) {
-        return EventPosition.parse(advice(leader).replaceFirst(".*? event before ([^,]+),.*", "$1"));
+        return EventPosition.parse(advice(leader).replaceFirst(".*? fails at the event ([^,]+),.*", "$1"));
     }
 
     private CompletableFuture<Boolean> skip(PeerId via, EventPosition event) {
@@ -272,7 +272,7 @@ class NamedConsumerTest extends NotesTest {
         assertFails(skip(leader, foreign), ConsensusException.ChangeRefused.class);
         try (Warnings warnings = new Warnings()) {
             cluster.await(skip(others(leader).get(0), first), SOON);
-            assertThat(warnings.take()).anyMatch(line -> line.contains("skips the event before " + first));
+            assertThat(warnings.take()).anyMatch(line -> line.contains("skips the event " + first));
         }
         node(leader).crash();
         run(5_000);
