@@ -106,6 +106,11 @@ final class Meters<T> {
                 (double) one.status().framesDropped());
         timer("fsync", "Synced writes of the node", Fold.MAX, Status::fsync);
         timer("apply", "Log entries in the state machine", Fold.RISING, Status::apply);
+        gauge(
+                "application.version",
+                "The version of the application that is in effect",
+                Fold.MIN,
+                one -> one.status().version().application());
         migration("version", "The version to which the state migrates, or 0", Fold.MAX, MigrationStatus::version);
         migration("rows.done", "The rows that the migration has covered", Fold.SUM, MigrationStatus::rowsDone);
         migration("rows.left", "An estimate of the rows that remain", Fold.SUM, MigrationStatus::rowsLeft);

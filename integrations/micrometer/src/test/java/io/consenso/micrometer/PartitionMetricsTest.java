@@ -125,6 +125,7 @@ class PartitionMetricsTest {
         assertThat(value(a, "tolerated.failures")).isZero();
         assertThat(get(a, "/metrics"))
                 .contains("consenso_leader{group=\"orders\",node=\"a\"} 4.0", "orders.directory")
+                .contains("consenso_application_version{group=\"orders\",node=\"a\"} 1.0")
                 .doesNotContain("-of-");
 
         Running b = start("b");

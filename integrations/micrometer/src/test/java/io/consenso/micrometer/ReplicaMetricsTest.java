@@ -128,7 +128,24 @@ class ReplicaMetricsTest {
             other.run(Duration.ofSeconds(5));
 
             assertThat(values(names)).containsExactly(2.0, 3.0, 7.0, 1.0);
-            assertThat(values("ready")).containsExactly(1.0);
+            assertThat(values("ready", "application.version")).containsExactly(1.0, 1.0);
+        }
+    }
+
+    @Test
+    void theVersionOfTheApplicationIsThatOfTheGroup() {
+        assertThat(values("application.version")).containsExactly(1.0);
+        metrics.close();
+
+        try (var other = new Simulation(2)) {
+            SimulatedCluster<RegisterMachine> newer = SimulatedCluster.of(other, Raft.engine(), 1, RegisterMachine::new)
+                    .options(ReplicaOptions.builder().version(3).build())
+                    .start();
+            PeerId only = newer.awaitLeader(Duration.ofSeconds(10));
+            new ReplicaMetrics(newer.replica(only).orElseThrow(), "newer", leader).bindTo(registry);
+            other.run(Duration.ofSeconds(5));
+
+            assertThat(values("application.version")).containsExactly(3.0);
         }
     }
 
