@@ -70,6 +70,10 @@ final class OneLineLogger extends LegacyAbstractLogger {
         return ForeignText.line(text, LENGTH_MAX);
     }
 
+    private static boolean isLine(String text) {
+        return line(text).equals(text);
+    }
+
     private static Set<Throwable> newSet() {
         return Collections.newSetFromMap(new IdentityHashMap<>());
     }
@@ -78,11 +82,11 @@ final class OneLineLogger extends LegacyAbstractLogger {
         if (!seen.add(thrown)) {
             return true;
         }
-        // Providers print one or the other.
-        String text = thrown + " " + thrown.getMessage();
         Throwable cause = thrown.getCause();
+        // Providers print either the whole text or the message.
         boolean isPlain = seen.size() <= EXCEPTIONS_MAX
-                && ForeignText.line(text, Integer.MAX_VALUE).equals(text)
+                && isLine(thrown.toString())
+                && isLine(String.valueOf(thrown.getMessage()))
                 && (cause == null || isPlain(cause, seen));
         for (Throwable suppressed : thrown.getSuppressed()) {
             isPlain = isPlain && isPlain(suppressed, seen);

@@ -81,6 +81,24 @@ class OneLineLoggerTest {
     }
 
     @Test
+    void theMessagesOfAllExceptionsInAStackTraceAreCut() {
+        String huge = "x".repeat(900_000);
+        for (int place = 0; place < 3; place++) {
+            Exception cause = new IOException(place == 0 ? huge : "short");
+            Exception thrown = new IllegalStateException(place == 1 ? huge : "short", cause);
+            cause.addSuppressed(new IllegalArgumentException(place == 2 ? huge : "short"));
+
+            log.warn("{}: failed", "name", thrown);
+
+            String printed = ThrowableProxyUtil.asString(events.get(place).getThrowableProxy());
+            assertThat(printed.length()).isLessThan(50_000);
+            assertThat(printed)
+                    .contains("xxx...", "IOException", "IllegalStateException", "IllegalArgumentException")
+                    .contains("theMessagesOfAllExceptionsInAStackTraceAreCut");
+        }
+    }
+
+    @Test
     void anOrdinaryEventKeepsItsPatternAndItsException() {
         Exception thrown = new IOException("gr\u00fcn");
 
