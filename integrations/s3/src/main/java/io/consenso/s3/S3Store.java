@@ -50,8 +50,8 @@ final class S3Store implements ArchiveStore {
     /** SeaweedFS counts emptied folders towards the size of a page, and silently leaves out the keys that follow them. */
     private volatile boolean needsFullPages = true;
 
-    /** Whether a request has needed more time than a first attempt gets. */
-    private volatile boolean isSlow;
+    /** Until this time, requests get the whole timeout at once. */
+    private volatile long slowUntilNanos = System.nanoTime();
 
     private interface Request<T> {
         T send(S3Client s3, AwsRequestOverrideConfiguration limit);
@@ -176,20 +176,26 @@ final class S3Store implements ArchiveStore {
         }
     }
 
-    /** A short first attempt leaves a dead connection early. The second gets the whole timeout, for a slow link. */
+    /**
+     * A short first attempt leaves a dead connection early. The second gets the whole timeout, for a slow link. The link
+     * counts as slow for one timeout after each slow answer. A quick answer does not end that, because it may be small.
+     */
     private <T> T send(S3Client s3, Request<T> request) {
-        if (isSlow) {
-            return request.send(s3, limit(location.timeout()));
-        }
         Duration first = location.timeout().dividedBy(4);
-        try {
-            return request.send(s3, limit(first));
-        } catch (ApiCallTimeoutException e) {
-            long beganNanos = System.nanoTime();
-            T answer = request.send(s3, limit(location.timeout()));
-            isSlow = System.nanoTime() - beganNanos > first.toNanos();
-            return answer;
+        if (System.nanoTime() - slowUntilNanos >= 0) {
+            try {
+                return request.send(s3, limit(first));
+            } catch (ApiCallTimeoutException e) {
+                // The second attempt shows whether the connection was dead or the link is slow.
+            }
         }
+        long beganNanos = System.nanoTime();
+        T answer = request.send(s3, limit(location.timeout()));
+        long endedNanos = System.nanoTime();
+        if (endedNanos - beganNanos > first.toNanos()) {
+            slowUntilNanos = endedNanos + location.timeout().toNanos();
+        }
+        return answer;
     }
 
     /** The timeout of a socket limits neither a blocked write nor an answer that trickles in. */

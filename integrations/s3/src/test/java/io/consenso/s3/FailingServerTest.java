@@ -24,11 +24,16 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -186,6 +191,25 @@ class FailingServerTest {
     }
 
     @Test
+    void theShortFirstAttemptReturnsOnceNoRequestIsSlow() throws Exception {
+        String quick = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok";
+        String slow = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 20\r\n\r\n";
+        Queue<String> next = new ConcurrentLinkedQueue<>();
+        serve("http", "6s", () -> Objects.requireNonNullElse(next.poll(), slow));
+        assertThat(store.get("a")).contains(Bytes.wrap(new byte[20]));
+
+        // A small object between two large ones does not show that the link is fast again.
+        next.addAll(List.of(quick, slow, quick));
+        assertThat(store.get("a")).contains(Bytes.ofUtf8("ok"));
+        assertThat(store.get("a")).contains(Bytes.wrap(new byte[20]));
+        assertThat(store.get("a")).contains(Bytes.ofUtf8("ok"));
+
+        Thread.sleep(6_100);
+        next.addAll(List.of("", quick));
+        assertThat(store.get("a")).contains(Bytes.ofUtf8("ok"));
+    }
+
+    @Test
     void aDenialHasItsOwnType() throws Exception {
         serve("http", "1m", "HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n");
         assertThatThrownBy(() -> store.get("a"))
@@ -223,13 +247,17 @@ class FailingServerTest {
                         + listener.getLocalPort());
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // each task ends with the exception of its closed socket
     private void serve(String scheme, String timeout, String answer) throws IOException {
+        serve(scheme, timeout, () -> answer);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // each task ends with the exception of its closed socket
+    private void serve(String scheme, String timeout, Supplier<String> answers) throws IOException {
         listen(scheme, timeout);
         threads.submit(() -> {
             while (true) {
                 Socket socket = listener.accept();
-                threads.submit(() -> answer(socket, answer));
+                threads.submit(() -> answer(socket, answers.get()));
             }
         });
     }
