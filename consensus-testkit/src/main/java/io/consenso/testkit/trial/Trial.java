@@ -45,6 +45,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -98,6 +99,7 @@ public final class Trial<S extends ReplicatedState> {
     private boolean hasAutopilot;
     private List<Integer> clients = List.of(2, 4, 8);
     private Workload workload = Workload.commands(random -> Bytes.ofLong(random.nextLong()));
+    private Predicate<Workload.Request> isRetried = command -> false;
     private Optional<Supplier<? extends Model<?>>> model = Optional.empty();
     private boolean checksLinearizability = true;
     private Consumer<? super S> onDiskFailure = state -> {};
@@ -305,6 +307,18 @@ public final class Trial<S extends ReplicatedState> {
     /** Sets the requests of the clients. Default: random longs as commands. */
     public Trial<S> workload(Workload requests) {
         workload = requests;
+        return this;
+    }
+
+    /**
+     * Lets the clients send these commands again after an unknown outcome, on any member, up to 20 times in all. All
+     * attempts count as one operation, so the model needs no idempotency keys. A run fails if a later attempt gets
+     * another outcome than the first one, or if a reply shows a second effect. Default: no command is sent again.
+     *
+     * @param hasKey whether a command has an idempotency key, which the workload must make unique
+     */
+    public Trial<S> retrying(Predicate<Workload.Request> hasKey) {
+        isRetried = hasKey;
         return this;
     }
 
@@ -544,6 +558,7 @@ public final class Trial<S extends ReplicatedState> {
                 new ClusterPlan(replicas.orElse(List.of(3, 5)), groups, hasWitness, hasAutopilot, storage, transport),
                 clients,
                 workload,
+                isRetried,
                 faults,
                 faultyFor);
     }

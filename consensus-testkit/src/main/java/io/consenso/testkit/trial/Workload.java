@@ -3,9 +3,12 @@
 package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.Schema;
 import io.consenso.testkit.machine.RegisterMachine;
+import io.consenso.testkit.trial.internal.load.Requests;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
 /** The requests of the clients in a trial. The same seed gives the same requests. */
@@ -30,6 +33,17 @@ public interface Workload {
     }
 
     /**
+     * Returns a workload whose clients choose their requests from their earlier outcomes. Pass it to the trial as it is;
+     * its own {@link #next} throws {@link IllegalStateException}.
+     *
+     * @param clients returns a new client for a number, in each run and group. Clients must share no mutable state, or
+     *     a seed does not repeat its run
+     */
+    static Workload perClient(IntFunction<? extends Client> clients) {
+        return new Requests.PerClient(clients);
+    }
+
+    /**
      * Returns a workload for a {@link RegisterMachine}: reads, writes, conditional writes, sums, and lists to which
      * each operation appends a unique tag. Lost, repeated and reordered commands are visible.
      *
@@ -37,6 +51,28 @@ public interface Workload {
      */
     static Workload registers(int keys) {
         return new RegisterWorkload(keys);
+    }
+
+    /** A simulated client that learns the outcomes of its requests. An exception from a method fails the run. */
+    interface Client {
+        /**
+         * Returns the next request. Earlier ones may still be open. The trial may discard the request without an outcome,
+         * for example if it needs a query.
+         *
+         * @param random the only permitted source of randomness
+         */
+        Request next(RandomGenerator random);
+
+        /** Receives the reply to a request. For a typed state machine, decode it with {@link Schema#replies}. */
+        void replied(Request request, Bytes reply);
+
+        /**
+         * Receives the failure of a request; by default does nothing.
+         *
+         * @param failure {@link ConsensusException.Rejected} if the state machine threw, {@link
+         *     ConsensusException.OutcomeUnknown} if the request may take effect, and otherwise why it was refused
+         */
+        default void failed(Request request, ConsensusException failure) {}
     }
 
     /**

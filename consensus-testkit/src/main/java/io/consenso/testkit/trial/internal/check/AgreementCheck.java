@@ -24,6 +24,7 @@ public final class AgreementCheck {
     private final Map<Long, Integer> timesApplied = new HashMap<>();
     private final Map<Long, Integer> places = new HashMap<>();
     private final Map<Long, Bytes> decisions = new HashMap<>();
+    private final Map<Long, Bytes> replies = new HashMap<>();
     private final Map<Long, Command> commands = new HashMap<>();
     private final Consumer<AssertionError> finding;
     private final boolean comparesReplies;
@@ -126,6 +127,7 @@ public final class AgreementCheck {
             return;
         }
         places.putIfAbsent(operation, n);
+        replies.putIfAbsent(operation, reply);
         commands.putIfAbsent(operation, Tagged.with(command, Bytes.EMPTY));
         order.add(now);
         int times = timesApplied.merge(operation, 1, Integer::sum);
@@ -147,6 +149,11 @@ public final class AgreementCheck {
     Optional<Model.Applied> appliedAs(long operation) {
         return Optional.ofNullable(commands.get(operation))
                 .map(command -> new Model.Applied(command, Optional.ofNullable(decisions.get(operation))));
+    }
+
+    /** Returns the reply or rejection of the state machine, which the client may not have received. */
+    Optional<Bytes> replyTo(long operation) {
+        return Optional.ofNullable(replies.get(operation));
     }
 
     long chainOf(int n) {

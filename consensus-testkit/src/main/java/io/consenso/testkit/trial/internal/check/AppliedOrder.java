@@ -38,6 +38,8 @@ final class AppliedOrder<S> {
         this.agreement = agreement;
         commands = operations.stream()
                 .filter(operation -> operation.kind() == Kind.COMMAND && agreement.timesApplied(operation.id()) > 0)
+                // A retry that was applied counts as failed, because it must have no effect.
+                .filter(operation -> operation.outcome() != Outcome.FAILED)
                 .sorted(Comparator.comparingInt(operation -> agreement.placeOf(operation.id())))
                 .toList();
         operations.stream()

@@ -39,6 +39,11 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
         }
     }
 
+    /** Returns the check of the history in which all attempts of a command are one operation. */
+    public HistoryCheck merging(Retries retries) {
+        return new HistoryCheck(retries.merge(history, agreement), agreement);
+    }
+
     /** Tries the order of the log first, which is nearly always an explanation, and then all others. */
     public void requireLinearizable(Model<?> model) {
         if (unexplained(model, place -> false).isPresent()) {

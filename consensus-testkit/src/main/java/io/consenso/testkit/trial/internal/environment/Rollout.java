@@ -73,20 +73,17 @@ public final class Rollout {
         return hasRisen;
     }
 
-    /** Returns the requests of a group. */
-    public Workload workload(Workload standard, IntSupplier versionOfGroup) {
-        return (drawn, client) -> {
-            boolean isNew = steps.drawsNewClient(drawn);
-            int version = versionOfGroup.getAsInt();
-            if (isNew && sendsNewRequest(next, version, drawn)) {
-                return next.newRequests().orElseThrow().next(drawn, client);
-            }
-            if (isNew && next.workload().isPresent()) {
-                return next.workload().get().next(drawn, client);
-            }
-            Optional<Workload> ofOld = sendsNewRequest(old, version, drawn) ? old.newRequests() : old.workload();
-            return ofOld.orElse(standard).next(drawn, client);
-        };
+    /** Draws the workload of the next request to a group that has this version. */
+    public Workload workload(Workload standard, int version, RandomGenerator drawn) {
+        boolean isNew = steps.drawsNewClient(drawn);
+        if (isNew && sendsNewRequest(next, version, drawn)) {
+            return next.newRequests().orElseThrow();
+        }
+        if (isNew && next.workload().isPresent()) {
+            return next.workload().get();
+        }
+        Optional<Workload> ofOld = sendsNewRequest(old, version, drawn) ? old.newRequests() : old.workload();
+        return ofOld.orElse(standard);
     }
 
     private static boolean sendsNewRequest(Build build, int versionOfGroup, RandomGenerator drawn) {

@@ -13,9 +13,11 @@ import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trace.Trace;
 import io.consenso.testkit.trial.Workload;
+import io.consenso.testkit.trial.internal.check.Retries;
 import io.consenso.testkit.trial.internal.check.Tagged;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.load.Load.RequestPattern;
+import io.consenso.testkit.trial.internal.load.Requests.Drawn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,8 @@ public final class Client {
     private final Simulation simulation;
     private final SimulatedCluster<?> cluster;
     private final History history;
-    private final Workload workload;
+    private final Retries retries;
+    private final Requests requests;
     private final int number;
     private final RandomGenerator random;
     private final Environment environment;
@@ -57,7 +60,8 @@ public final class Client {
     Client(
             SimulatedCluster<?> cluster,
             History history,
-            Workload workload,
+            Retries retries,
+            Requests requests,
             int number,
             Environment environment,
             Load load,
@@ -66,7 +70,8 @@ public final class Client {
         this.simulation = cluster.simulation();
         this.cluster = cluster;
         this.history = history;
-        this.workload = workload;
+        this.retries = retries;
+        this.requests = requests;
         this.number = number;
         this.environment = environment;
         this.load = load;
@@ -151,10 +156,23 @@ public final class Client {
         }
         return ask(contact).whenComplete((reply, failure) -> {
             if (failure != null || random.nextInt(10) == 0) {
-                contact = cluster.peersWithData()
-                        .get(random.nextInt(cluster.peersWithData().size()));
+                contact = anyMember();
             }
         });
+    }
+
+    private PeerId anyMember() {
+        return cluster.peersWithData()
+                .get(random.nextInt(cluster.peersWithData().size()));
+    }
+
+    /** Sends a command again, unless the client has stopped. The future of the first attempt does not wait for this. */
+    private boolean retries(Drawn request) {
+        if (stopped) {
+            return false;
+        }
+        var unused = remote.isPresent() ? askRemotely(request) : ask(anyMember(), request);
+        return true;
     }
 
     /** Sends the next request of the workload to this replica and records it in the history. */
@@ -164,7 +182,7 @@ public final class Client {
 
     /** Sends a query or a command to this replica, if the workload has both. */
     public CompletableFuture<Bytes> ask(PeerId peer, boolean isQuery) {
-        return ask(peer, drawn(workload.next(random, number), isQuery));
+        return ask(peer, drawn(requests.next(random, number), isQuery));
     }
 
     /** Returns whether this client sends its requests from a process that is not a member. */
@@ -174,15 +192,16 @@ public final class Client {
 
     /** The client's own queries may take all its places. So it sends no others for a while if this one is refused. */
     public CompletableFuture<Bytes> askRemotely(boolean isQuery) {
-        return askRemotely(drawn(workload.next(random, number), isQuery)).whenComplete((reply, failure) -> {
+        return askRemotely(drawn(requests.next(random, number), isQuery)).whenComplete((reply, failure) -> {
             if (isQuery && failure != null && failure.getCause() instanceof ConsensusException.Overloaded) {
                 pause(AFTER_OVERLOAD);
             }
         });
     }
 
-    private CompletableFuture<Bytes> askRemotely(Workload.Request request) {
-        Invocation invocation = invoke(RemoteClient.ID, request);
+    private CompletableFuture<Bytes> askRemotely(Drawn drawn) {
+        Invocation invocation = invoke(RemoteClient.ID, drawn);
+        Workload.Request request = drawn.request();
         RemoteClient process = remote.orElseThrow();
         return follow(
                 RemoteClient.ID,
@@ -192,8 +211,8 @@ public final class Client {
                         : process.propose(cluster.name(), Tagged.command(invocation.operation(), request.payload())));
     }
 
-    private Workload.Request next() {
-        Workload.Request request = workload.next(random, number);
+    private Drawn next() {
+        Drawn request = requests.next(random, number);
         return switch (pattern) {
             case READS -> drawn(request, true);
             case WRITES -> drawn(request, false);
@@ -201,15 +220,15 @@ public final class Client {
         };
     }
 
-    private Workload.Request drawn(Workload.Request first, boolean isQuery) {
-        Workload.Request request = first;
-        for (int draws = 1; request.isQuery() != isQuery && draws < DRAWS_MAX; draws++) {
-            request = workload.next(random, number);
+    private Drawn drawn(Drawn first, boolean isQuery) {
+        Drawn request = first;
+        for (int draws = 1; request.request().isQuery() != isQuery && draws < DRAWS_MAX; draws++) {
+            request = requests.next(random, number);
         }
         return request;
     }
 
-    private CompletableFuture<Bytes> ask(PeerId peer, Workload.Request request) {
+    private CompletableFuture<Bytes> ask(PeerId peer, Drawn request) {
         Invocation invocation = invoke(peer, request);
         return follow(peer, invocation, cluster.call(peer, invocation));
     }
@@ -237,20 +256,19 @@ public final class Client {
     }
 
     /** A request in the history, which can be submitted on a replica. */
-    private record Invocation(long operation, long traced, Workload.Request request)
+    private record Invocation(long operation, long traced, Drawn drawn)
             implements Function<Replica, CompletableFuture<Bytes>> {
         @Override
         public CompletableFuture<Bytes> apply(Replica replica) {
+            Workload.Request request = drawn.request();
             return request.isQuery()
                     ? replica.query(request.payload(), operation % 4 == 0 ? ReadMode.LINEARIZABLE : ReadMode.LEASE)
                     : replica.propose(Tagged.command(operation, request.payload()));
         }
     }
 
-    private Invocation invoke(PeerId peer, Workload.Request request) {
-        long operation = request.isQuery()
-                ? history.query(number, request.key(), request.payload())
-                : history.command(number, request.key(), request.payload());
+    private Invocation invoke(PeerId peer, Drawn request) {
+        long operation = request.invoke(number, history, retries);
         long traced = simulation.trace().isRecording()
                 ? simulation.trace().invoked("client " + name(), peer, text(operation))
                 : 0;
@@ -265,12 +283,12 @@ public final class Client {
 
     private void note(Invocation invocation, @Nullable Bytes reply, @Nullable Throwable failure) {
         long id = invocation.operation();
-        history.complete(
-                id,
-                reply == null || invocation.request().isQuery()
-                        ? reply
-                        : environment.state().unpadded(reply),
-                failure);
+        Drawn drawn = invocation.drawn();
+        Bytes unpadded = reply == null || drawn.request().isQuery()
+                ? reply
+                : environment.state().unpadded(reply);
+        history.complete(id, unpadded, failure);
+        drawn.ended(unpadded, failure, () -> retries(drawn));
         if (simulation.trace().isRecording()) {
             Operation.Outcome outcome = history.operations().get((int) id).outcome();
             simulation.trace().completed(invocation.traced(), Trace.Outcome.valueOf(outcome.name()), text(id));

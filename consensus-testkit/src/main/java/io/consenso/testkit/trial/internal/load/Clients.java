@@ -5,8 +5,8 @@ package io.consenso.testkit.trial.internal.load;
 import io.consenso.testkit.history.History;
 import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.simulation.SimulatedCluster;
-import io.consenso.testkit.trial.Workload;
 import io.consenso.testkit.trial.internal.check.Deadlines;
+import io.consenso.testkit.trial.internal.check.Retries;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.load.Load.RequestPattern;
@@ -30,7 +30,8 @@ public final class Clients {
     public Clients(
             SimulatedCluster<?> cluster,
             History history,
-            Workload workload,
+            Retries retries,
+            Requests requests,
             Environment environment,
             Load load,
             Application application,
@@ -47,9 +48,10 @@ public final class Clients {
         };
         for (int number = 0; number < environment.clients(); number++) {
             Optional<RemoteClient> remote = number == 1 ? process : Optional.empty();
-            clients.add(new Client(cluster, history, workload, number, environment, load, remote, sent));
+            clients.add(new Client(cluster, history, retries, requests, number, environment, load, remote, sent));
         }
-        reader = new Client(cluster, history, workload, clients.size(), environment, load, Optional.empty(), sent);
+        reader = new Client(
+                cluster, history, retries, requests, clients.size(), environment, load, Optional.empty(), sent);
     }
 
     public void start() {

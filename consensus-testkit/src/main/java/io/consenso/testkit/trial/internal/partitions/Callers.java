@@ -14,6 +14,8 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.Workload;
 import io.consenso.testkit.trial.internal.check.Tagged;
+import io.consenso.testkit.trial.internal.load.Requests;
+import io.consenso.testkit.trial.internal.load.Requests.Drawn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +36,7 @@ final class Callers {
     private final Shape shape;
     private final SimulatedPartitions cluster;
     private final List<? extends CheckedPartition<?>> partitions;
-    private final Workload workload;
+    private final Requests requests;
     private final RandomGenerator random;
     private final Supplier<Set<PeerId>> wanted;
     private int processes;
@@ -48,13 +50,13 @@ final class Callers {
             Shape shape,
             SimulatedPartitions cluster,
             List<? extends CheckedPartition<?>> partitions,
-            Workload workload,
+            Requests requests,
             Supplier<Set<PeerId>> wanted) {
         this.simulation = simulation;
         this.shape = shape;
         this.cluster = cluster;
         this.partitions = partitions;
-        this.workload = workload;
+        this.requests = requests;
         this.wanted = wanted;
         random = simulation.random("clients");
     }
@@ -106,13 +108,14 @@ final class Callers {
         Map<Integer, List<Long>> commands = new TreeMap<>();
         CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
         for (int sent = 0; sent < number; sent++) {
-            Workload.Request request = workload.next(random, client);
+            Drawn drawn = requests.next(random, client);
+            Workload.Request request = drawn.request();
             int partition = partitionOf(request).orElseGet(() -> random.nextInt(shape.count()));
             if (!request.isQuery()) {
                 commands.computeIfAbsent(partition, first -> new ArrayList<>())
                         .add((long) partitions.get(partition).history().size());
             }
-            all = all.thenCombine(send(caller, client, partition, request), Boolean::logicalAnd);
+            all = all.thenCombine(send(caller, client, partition, drawn), Boolean::logicalAnd);
         }
         commands.forEach((partition, ids) -> partitions.get(partition).expectInOrder(ids));
         return all;
@@ -126,19 +129,29 @@ final class Callers {
 
     /** Sends a request of the workload to this partition, if it has any. Returns whether the partition has answered. */
     CompletableFuture<Boolean> probe(Caller caller, int partition) {
-        return Stream.generate(() -> workload.next(random, 0))
+        return Stream.generate(() -> requests.next(random, 0))
                 .limit(20L * shape.count())
-                .filter(request -> partitionOf(request).orElse(partition) == partition)
+                .filter(drawn -> partitionOf(drawn.request()).orElse(partition) == partition)
                 .findFirst()
-                .map(request -> send(caller, 0, partition, request))
+                .map(drawn -> send(caller, 0, partition, drawn))
                 .orElse(CompletableFuture.completedFuture(true));
     }
 
-    private CompletableFuture<Boolean> send(Caller caller, int client, int partition, Workload.Request request) {
+    /** Sends a command again on any node that runs. Returns false if there is none, or if the clients have stopped. */
+    private boolean retries(int client, int partition, Drawn drawn) {
+        List<Caller> members =
+                shape.nodes().stream().flatMap(node -> member(node).stream()).toList();
+        if (isStopped || members.isEmpty()) {
+            return false;
+        }
+        var unused = send(members.get(random.nextInt(members.size())), client, partition, drawn);
+        return true;
+    }
+
+    private CompletableFuture<Boolean> send(Caller caller, int client, int partition, Drawn drawn) {
+        Workload.Request request = drawn.request();
         History history = partitions.get(partition).history();
-        long id = request.isQuery()
-                ? history.query(client, request.key(), request.payload())
-                : history.command(client, request.key(), request.payload());
+        long id = drawn.invoke(client, history, partitions.get(partition).retries());
         return caller.process()
                 .call(() -> {
                     GroupCalls group = request.key().isEmpty()
@@ -150,6 +163,7 @@ final class Callers {
                 })
                 .handle((reply, failure) -> {
                     history.complete(id, reply, failure);
+                    drawn.ended(reply, failure, () -> retries(client, partition, drawn));
                     return failure == null || failure instanceof ConsensusException.Rejected;
                 });
     }

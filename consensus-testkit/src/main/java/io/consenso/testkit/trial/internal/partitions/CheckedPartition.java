@@ -13,6 +13,7 @@ import io.consenso.testkit.trial.internal.check.AgreementCheck;
 import io.consenso.testkit.trial.internal.check.CheckedMachine;
 import io.consenso.testkit.trial.internal.check.EffectsCheck;
 import io.consenso.testkit.trial.internal.check.HistoryCheck;
+import io.consenso.testkit.trial.internal.check.Retries;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Machines;
@@ -36,6 +37,7 @@ final class CheckedPartition<S extends ReplicatedState> {
     private final MachinePlan<S> plan;
     private final Machines<S> kind;
     private final History history;
+    private final Retries retries = new Retries();
     private final AgreementCheck agreement;
     private final EffectsCheck effects;
     private final StateDisks disks;
@@ -75,6 +77,14 @@ final class CheckedPartition<S extends ReplicatedState> {
 
     History history() {
         return history;
+    }
+
+    Retries retries() {
+        return retries;
+    }
+
+    void countRetriesIn(Map<String, Long> counts) {
+        retries.countIn(counts, agreement);
     }
 
     List<Bytes> events() {
@@ -127,7 +137,7 @@ final class CheckedPartition<S extends ReplicatedState> {
             HistoryCheck check = new HistoryCheck(history, agreement);
             check.requireExactlyOnce();
             sequences.forEach(check::requireInOrder);
-            plan.requireLinearizable(check, kind, rollout, effects);
+            plan.requireLinearizable(check.merging(retries), kind, rollout, effects);
         } catch (AssertionError e) {
             throw named(e);
         }

@@ -26,11 +26,11 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trace.Trace;
 import io.consenso.testkit.trial.TrialReport;
-import io.consenso.testkit.trial.Workload;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Machines;
 import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
+import io.consenso.testkit.trial.internal.load.Requests;
 import io.consenso.testkit.trial.internal.run.FailedRun;
 import io.consenso.testkit.trial.internal.run.Run;
 import io.consenso.testkit.trial.internal.run.TrialPlan;
@@ -122,9 +122,8 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
         rules = new SafetyRules(shape, cluster, verdict);
         lists = new Lists(shape, simulation.random("lists"));
         operator = new Operator(simulation, shape, cluster, rules, lists, options.kinds());
-        Workload workload = rollout.map(upgrade -> upgrade.workload(plan.workload(), this::lowestVersion))
-                .orElse(plan.workload());
-        callers = new Callers(simulation, shape, cluster, partitions, workload, lists::newest);
+        Requests requests = plan.requests(simulation, rollout, this::lowestVersion);
+        callers = new Callers(simulation, shape, cluster, partitions, requests, lists::newest);
         Recovery recovery =
                 new Recovery(simulation, shape, cluster, rules, lists, operator, callers, this::passInterval);
         context = new RunContext(simulation, shape, cluster, rules, lists, operator, recovery);
@@ -267,6 +266,7 @@ public final class PartitionRun<S extends ReplicatedState> implements AutoClosea
                     Run.OLD_BUILD_ACCEPTS,
                     partitions.stream().anyMatch(each -> each.builds().hasOldAccepted()) ? 1L : 0L);
         }
+        partitions.forEach(partition -> partition.countRetriesIn(effects));
         effects.put("moved copies", rules.moves());
         effects.put("deleted copies", (long) cluster.deletions().size());
         return new TrialReport(

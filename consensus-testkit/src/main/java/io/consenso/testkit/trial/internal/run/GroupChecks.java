@@ -11,16 +11,18 @@ import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.history.History;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.testkit.trial.Workload;
 import io.consenso.testkit.trial.internal.check.Costs;
 import io.consenso.testkit.trial.internal.check.HistoryCheck;
+import io.consenso.testkit.trial.internal.check.Retries;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Machines;
 import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import io.consenso.testkit.trial.internal.load.Clients;
 import io.consenso.testkit.trial.internal.load.Load;
+import io.consenso.testkit.trial.internal.load.Requests;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -36,6 +38,7 @@ final class GroupChecks<S extends ReplicatedState> {
     private final Environment environment;
     private final int slowdown;
     private final History history;
+    private final Retries retries = new Retries();
     private final Costs costs;
     private final Group<S> group;
     private final SimulatedCluster<ReplicatedState> cluster;
@@ -63,9 +66,9 @@ final class GroupChecks<S extends ReplicatedState> {
         costs = group.costs();
         cluster = group.cluster();
         rollout = nodes.rollout();
-        Workload workload = rollout.map(upgrade -> upgrade.workload(plan.workload(), group.agreement()::version))
-                .orElse(plan.workload());
-        clients = new Clients(cluster, history, workload, environment, load, nodes.application(), nodes.remote());
+        Requests requests = plan.requests(simulation, rollout, group.agreement()::version);
+        clients = new Clients(
+                cluster, history, retries, requests, environment, load, nodes.application(), nodes.remote());
     }
 
     Machines<S> machines() {
@@ -86,6 +89,10 @@ final class GroupChecks<S extends ReplicatedState> {
 
     History history() {
         return history;
+    }
+
+    void countRetriesIn(Map<String, Long> effects) {
+        retries.countIn(effects, group.agreement());
     }
 
     Costs costs() {
@@ -275,7 +282,7 @@ final class GroupChecks<S extends ReplicatedState> {
     void requireRightHistory() {
         HistoryCheck check = new HistoryCheck(history, group.agreement());
         check.requireExactlyOnce();
-        plan.machine().requireLinearizable(check, machines, rollout, group.effects());
+        plan.machine().requireLinearizable(check.merging(retries), machines, rollout, group.effects());
     }
 
     void require(boolean condition, String what) {

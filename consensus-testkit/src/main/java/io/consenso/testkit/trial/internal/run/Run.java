@@ -456,6 +456,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
     private Map<String, Long> effects() {
         Map<String, Long> effects = new TreeMap<>(nodes.application().effects());
         effects.putAll(first.clients().effects());
+        groups.forEach(group -> group.countRetriesIn(effects));
         effects.putAll(faults().effects());
         nodes.rollout().ifPresent(rollout -> effects.putAll(rollout.steps().effects()));
         if (nodes.rollout().isPresent() && hasRecovered) {
