@@ -7,10 +7,11 @@ import io.consenso.FeedEvent;
 import io.consenso.ForeignText;
 import io.consenso.TypedGroup;
 import io.consenso.client.Client;
+import io.consenso.examples.ledger.KeyedLedger.Change;
+import io.consenso.examples.ledger.KeyedLedger.Keyed;
 import io.consenso.examples.ledger.Ledger.Answer;
 import io.consenso.examples.ledger.Ledger.Booking;
 import io.consenso.examples.ledger.Ledger.Lookup;
-import io.consenso.examples.ledger.Ledger.Request;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import io.consenso.transport.netty.TlsOptions;
@@ -42,7 +43,7 @@ abstract class AccountCommand implements Callable<Integer> {
     @Option(names = "--tls", description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
     private Path tls;
 
-    abstract void run(TypedGroup<Request, Lookup, Answer, Booking> ledger)
+    abstract void run(TypedGroup<Change, Lookup, Answer, Booking> ledger)
             throws ExecutionException, InterruptedException;
 
     @Override
@@ -50,7 +51,7 @@ abstract class AccountCommand implements Callable<Integer> {
         NettyOptions.Builder network = NettyOptions.client(at);
         try (var transport = NettyTransport.bind((tls == null ? network : network.tls(TlsOptions.in(tls))).build());
                 var client = Client.open(transport, LedgerCommand.GROUP)) {
-            run(client.typed(Ledger.SCHEMA));
+            run(client.typed(KeyedLedger.SCHEMA));
         }
         return 0;
     }
@@ -84,7 +85,7 @@ abstract class AccountCommand implements Callable<Integer> {
         private long cents;
 
         @Override
-        void run(TypedGroup<Request, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
+        void run(TypedGroup<Change, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
             print(account, ledger.propose(new Ledger.Open(account, cents)).get());
         }
     }
@@ -103,11 +104,16 @@ abstract class AccountCommand implements Callable<Integer> {
         @Parameters(index = "3", paramLabel = "NOTE", arity = "0..1")
         private String note = "";
 
+        @Option(names = "--key", description = "For a day, a repetition with this key only gets the first outcome.")
+        private String key;
+
         @Override
-        void run(TypedGroup<Request, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
-            print(
-                    from,
-                    ledger.propose(new Ledger.Transfer(from, to, cents, note)).get());
+        void run(TypedGroup<Change, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
+            var transfer = new Ledger.Transfer(from, to, cents, note);
+            var answer = key == null
+                    ? ledger.propose(transfer)
+                    : ledger.propose(new Keyed(key, transfer), KeyedLedger.VERSION);
+            print(from, answer.get());
         }
     }
 
@@ -132,7 +138,7 @@ abstract class AccountCommand implements Callable<Integer> {
         private Duration period;
 
         @Override
-        void run(TypedGroup<Request, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
+        void run(TypedGroup<Change, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
             var order = new Ledger.Standing(name, new Ledger.Transfer(from, to, cents, name), period.toMillis());
             print(from, ledger.propose(order).get());
         }
@@ -144,7 +150,7 @@ abstract class AccountCommand implements Callable<Integer> {
         private String name;
 
         @Override
-        void run(TypedGroup<Request, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
+        void run(TypedGroup<Change, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
             ledger.propose(new Ledger.Cancel(name)).get();
             print("cancelled");
         }
@@ -165,7 +171,7 @@ abstract class AccountCommand implements Callable<Integer> {
         private long before = Long.MAX_VALUE;
 
         @Override
-        void run(TypedGroup<Request, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
+        void run(TypedGroup<Change, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
             if (limit < 0 || before < 0) {
                 throw new IllegalArgumentException("--limit and --before must not be negative");
             }
@@ -178,7 +184,7 @@ abstract class AccountCommand implements Callable<Integer> {
     @Command(name = "total", description = "Adds up all accounts.", mixinStandardHelpOptions = true)
     static final class Total extends AccountCommand {
         @Override
-        void run(TypedGroup<Request, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
+        void run(TypedGroup<Change, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
             print("all accounts have " + ledger.query(new Ledger.Total()).get().cents());
         }
     }
@@ -201,7 +207,7 @@ abstract class AccountCommand implements Callable<Integer> {
         private Flow.Subscription subscription;
 
         @Override
-        void run(TypedGroup<Request, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
+        void run(TypedGroup<Change, Lookup, Answer, Booking> ledger) throws ExecutionException, InterruptedException {
             if (count < 1) {
                 throw new IllegalArgumentException("--count must be at least 1");
             }

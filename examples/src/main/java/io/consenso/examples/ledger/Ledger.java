@@ -17,10 +17,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** The state machine of the ledger, and its messages. */
+/** The state machine of the ledger, and its messages. {@link KeyedLedger} adds idempotency keys to it. */
 public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Lookup, Ledger.Answer, Ledger.Booking> {
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-    public sealed interface Request {}
+    public sealed interface Request extends KeyedLedger.Change {}
 
     public record Open(String account, long cents) implements Request {}
 
@@ -49,8 +49,8 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
             .withQueries(json(Lookup.class))
             .withEvents(json(Booking.class));
     public static final Table<String, Long> ACCOUNTS = Table.of("accounts", Codec.UTF8, Codec.LONG);
-    private static final Table<String, Booking> BOOKINGS = Table.of("bookings", Codec.UTF8, SCHEMA.events());
-    private static final Table<String, Long> COUNTERS = Table.of("counters", Codec.UTF8, Codec.LONG);
+    static final Table<String, Booking> BOOKINGS = Table.of("bookings", Codec.UTF8, SCHEMA.events());
+    static final Table<String, Long> COUNTERS = Table.of("counters", Codec.UTF8, Codec.LONG);
 
     public Ledger() {
         super(SCHEMA, ACCOUNTS, BOOKINGS, COUNTERS);
@@ -58,6 +58,10 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
 
     @Override
     protected Answer apply(Request request, Tables tables, CommandContext<Request, Booking> context) {
+        return run(request, tables, context);
+    }
+
+    Answer run(Request request, Tables tables, CommandContext<? super Request, Booking> context) {
         if (request instanceof Open open) {
             require(open.account().matches("[\\w.-]{1,64}"), "a name has 1 to 64 letters, digits and . - _");
             require(tables.get(ACCOUNTS, open.account()).isEmpty(), "the account exists");
@@ -83,14 +87,13 @@ public final class Ledger extends RocksStateMachine<Ledger.Request, Ledger.Looku
         if (lookup instanceof Statement asked) {
             var range = BOOKINGS.prefix(asked.account() + "/").until(key(asked.account(), asked.beforeNumber()));
             var newest = view.scan(range.descending()).limit(Math.min(asked.limit(), 1000));
-            return new Answer(
-                    balance(view, asked.account()),
-                    newest.map(Map.Entry::getValue).toList());
+            List<Booking> bookings = newest.map(Map.Entry::getValue).toList();
+            return new Answer(balance(view, asked.account()), bookings);
         }
         return new Answer(view.scan(ACCOUNTS.all()).map(Map.Entry::getValue).reduce(0L, Math::addExact), List.of());
     }
 
-    private static Answer book(Transfer transfer, Tables tables, CommandContext<Request, Booking> context) {
+    private static Answer book(Transfer transfer, Tables tables, CommandContext<?, Booking> context) {
         require(transfer.cents() >= 0 && transfer.cents() <= 1_000_000_000_000L, "an amount is 0 to 10^12");
         var booking = new Booking(tables.get(COUNTERS, "bookings").orElse(0L) + 1, context.timeMillis(), transfer);
         tables.put(COUNTERS, "bookings", booking.number());

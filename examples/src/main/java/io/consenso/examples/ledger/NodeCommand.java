@@ -82,6 +82,9 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     @Option(names = "--trailing-entries", description = "Number of log entries to keep below a snapshot.")
     private Long trailingEntries;
 
+    @Option(names = "--supported-version", description = "2 by default. 1 refuses keys, and allows a rollback.")
+    private int supportedVersion = KeyedLedger.VERSION;
+
     private final CompletableFuture<Throwable> halt = new CompletableFuture<>();
 
     @Override
@@ -91,7 +94,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         NettyOptions plain = network();
         Optional<AutopilotFlags.Settings> piloted = autopilot.settings(plain);
         NettyOptions network = piloted.map(each -> each.network(plain)).orElse(plain);
-        Ledger ledger = new Ledger();
+        KeyedLedger ledger = new KeyedLedger();
         try (Parts parts = new Parts()) {
             Node node = parts.add(open(network));
             Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));
@@ -141,12 +144,16 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     }
 
     private ReplicaOptions options() {
+        if (supportedVersion < 1 || supportedVersion > KeyedLedger.VERSION) {
+            throw new IllegalArgumentException("--supported-version must be from 1 to " + KeyedLedger.VERSION);
+        }
         ReplicaOptions defaults = ReplicaOptions.defaults();
         ReplicaOptions.Builder options = archive.options().toBuilder();
         if (trailingEntries != null) {
             options.trailingEntries(trailingEntries);
         }
         return options.servesClients(true)
+                .version(supportedVersion)
                 .snapshotEvery(snapshotEntries, defaults.snapshotBytes(), defaults.snapshotInterval())
                 .build();
     }

@@ -68,6 +68,13 @@ class LedgerCommandTest {
         assertThat(run(0, "statement bob --limit 1"))
                 .contains("#3 ", "bob has 250")
                 .doesNotContain("#2 ");
+        assertThat(run(1, "transfer bob ann 300 --key early")).contains("bob has too little money");
+        assertThat(run(0, "transfer ann bob 100 --key order-7"))
+                .contains("ann has 650")
+                .isEqualTo(run(0, "transfer ann bob 100 --key order-7"));
+        assertThat(run(1, "transfer bob ann 300 --key early")).contains("bob has too little money");
+        assertThat(run(1, "transfer ann bob 101 --key order-7")).contains("IDEMPOTENCY_KEY_REUSED");
+        assertThat(run(0, "statement bob")).contains("bob has 350");
         run(0, "standing rent ann bob 1 100ms");
         assertThat(run(0, "feed --count 2").lines()).hasSize(2).allMatch(line -> line.contains("bob rent"));
         run(0, "cancel rent");

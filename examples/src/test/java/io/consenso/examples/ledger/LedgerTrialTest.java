@@ -13,6 +13,7 @@ import io.consenso.examples.ledger.Ledger.Statement;
 import io.consenso.examples.ledger.Ledger.Transfer;
 import io.consenso.raft.Raft;
 import io.consenso.storage.rocksdb.state.TableView;
+import io.consenso.testkit.trial.ApplicationBuild;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.Workload.Request;
 import java.time.Duration;
@@ -33,6 +34,22 @@ class LedgerTrialTest {
                 .workload(LedgerTrialTest::request)
                 .atEnd("money is neither made nor lost", TableView.class, LedgerTrialTest::hasItsOpeningMoney)
                 .run(10);
+    }
+
+    @Test
+    @Tag("long")
+    void upgradesToKeysUnderEveryFault() {
+        var keyed = ApplicationBuild.of(KeyedLedger.VERSION, KeyedLedger::new).withNewRequests((random, client) -> {
+            int key = random.nextInt(40);
+            var transfer = new Transfer("account" + key % 4, "account" + (key + 1) % 4, 3L * key, "");
+            return Request.command("", KeyedLedger.SCHEMA, new KeyedLedger.Keyed("key" + key, transfer));
+        });
+        Trial.ofUpgrade(Raft.engine(), ApplicationBuild.of(1, Ledger::new), keyed)
+                .replicas(3)
+                .clients(2)
+                .workload(LedgerTrialTest::request)
+                .atEnd("money is neither made nor lost", TableView.class, LedgerTrialTest::hasItsOpeningMoney)
+                .run(3);
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.consenso.tests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.examples.ledger.KeyedLedger;
 import io.consenso.examples.ledger.Ledger;
 import io.consenso.runtime.Replica;
 import java.nio.file.Path;
@@ -15,13 +16,14 @@ final class AccountsCheck {
 
     static void check(Path sample, Expected expected) throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(group -> new Ledger());
+            nodes.startAndCheck(group -> new KeyedLedger());
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkStatements(replica, expected);
             Waiting.get(replica.typed(Ledger.SCHEMA).propose(new Ledger.Open("today", 1)));
             Waiting.get(replica.checkpoint());
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
+            // The group is still at version 1, so the state machine without keys can take over again.
             nodes.start(group -> new Ledger());
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkStatements(replica, expected);
