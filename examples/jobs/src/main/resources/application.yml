@@ -1,5 +1,5 @@
 jobs.keep: 7d
-consenso.replica.version: 2
+consenso.replica.version: 3
 consenso.replica.command-bytes-max: 256KB # a job has the texts of three commands, and an event may have 1 MiB
 consenso.coordination.enabled: false
 server.address: 127.0.0.1 # the API has no authentication

@@ -12,7 +12,7 @@ import java.util.*;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** The replicated state. Version 2 adds the owner of a job, {@link Cancel} and {@link ByQueue}. */
+/** The replicated state. Version 2 adds owners, {@link Cancel} and {@link ByQueue}, and version 3 adds {@link Lease}. */
 @Component("jobs")
 class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQueue.Answer, JobQueue.Job> {
     enum State {
@@ -28,6 +28,9 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
     record Enqueue(String key, String queue, String payload, int attempts, Optional<String> owner) implements Change {}
 
     record Claim(String queue, String worker, long leaseMillis) implements Change {}
+
+    /** A claim that is safe to repeat. */
+    record Lease(String key, Claim claim) implements Change {}
 
     record Finish(long id, int attempt, boolean isDone, String outcome, long keepMillis) implements Change {}
 
@@ -90,13 +93,21 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
         return new Page(page.values(), page.next());
     }
 
+    /** An {@link Enqueue} is not named here, because its key must last as long as its job. {@link #BY_KEY} finds it. */
+    @Override
+    protected Optional<String> idempotencyKey(Change change, int version) {
+        return version >= 3 && change instanceof Lease lease ? Optional.of(lease.key) : Optional.empty();
+    }
+
     @Override
     protected Job apply(Change change, Tables tables, CommandContext<Change, Job> context) {
         boolean isNew = change instanceof Cancel || (change instanceof Enqueue order && order.owner.isPresent());
         require(!isNew || tables.version() >= 2, "TOO_EARLY", "the request needs version 2");
+        require(!(change instanceof Lease) || tables.version() >= 3, "TOO_EARLY", "the request needs version 3");
         Step step = new Step(tables, context);
         if (change instanceof Enqueue order) return step.enqueue(order);
         if (change instanceof Claim claim) return step.claim(claim);
+        if (change instanceof Lease lease) return step.claim(lease.claim);
         if (change instanceof Finish finish) return step.finish(find(tables, finish.id), finish);
         if (change instanceof Due due) return step.due(find(tables, due.id));
         if (change instanceof Revive revive) return step.move(find(tables, revive.id), READY, "", DEAD);

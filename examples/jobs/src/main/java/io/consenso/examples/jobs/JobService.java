@@ -24,7 +24,8 @@ import reactor.core.publisher.Flux;
 @RestController
 @RequestMapping(consumes = "!application/x-www-form-urlencoded") // Spring would mix the parameters into such a body
 class JobService {
-    static final Map<String, Integer> STATUS = Map.of("EMPTY", 204, "NO_JOB", 404, "CONFLICT", 409, "NO_INDEX", 503);
+    static final Map<String, Integer> STATUS =
+            Map.of("EMPTY", 204, "NO_JOB", 404, "CONFLICT", 409, "IDEMPOTENCY_KEY_REUSED", 409, "NO_INDEX", 503);
 
     private final TypedGroup<Change, Query, Answer, Job> jobs;
     private final Duration keep;
@@ -62,6 +63,15 @@ class JobService {
     CompletableFuture<Job> claim(
             @PathVariable String queue, @RequestParam String worker, @RequestParam(defaultValue = "30000") long lease) {
         return jobs.submit(new Claim(queue, worker, lease));
+    }
+
+    @PostMapping("/queues/{queue}/leases")
+    CompletableFuture<Job> lease(
+            @PathVariable String queue,
+            @RequestHeader("Idempotency-Key") String key,
+            @RequestParam String worker,
+            @RequestParam(defaultValue = "30000") long lease) {
+        return jobs.submit(new Lease(key, new Claim(queue, worker, lease)), 3);
     }
 
     @PostMapping("/jobs/{id}/{verb:complete|fail}")

@@ -69,6 +69,32 @@ class JobQueueTest {
     }
 
     @Test
+    void version3GivesARepeatedLeaseItsFirstOutcome() {
+        jobs.upgrade(SCHEMA, ApplicationBuild.of(2, JobQueue::new));
+        rejects(new Lease("second", CLAIM), "TOO_EARLY");
+        jobs.upgrade(SCHEMA, ApplicationBuild.of(3, JobQueue::new));
+        rejects(new Lease("first", CLAIM), "EMPTY");
+        enqueue("a", "x");
+        enqueue("b", "x");
+
+        rejects(new Lease("first", CLAIM), "EMPTY");
+        Job leased = jobs.submit(new Lease("second", CLAIM));
+        assertThat(jobs.submit(new Lease("second", CLAIM))).isEqualTo(leased);
+        rejects(new Lease("second", new Claim("mail", "another", 30_000)), "IDEMPOTENCY_KEY_REUSED");
+        assertThat(jobs.events()).map(Job::state).containsExactly(READY, READY, RUNNING);
+    }
+
+    @Test
+    void aRepeatedEnqueueGetsTheCurrentJobEvenAfterDays() {
+        jobs.upgrade(SCHEMA, ApplicationBuild.of(3, JobQueue::new));
+        enqueue("k", "x");
+        Job cancelled = jobs.submit(new Cancel(1));
+        assertThat(enqueue("k", "x")).isEqualTo(cancelled);
+        jobs.advance(Duration.ofDays(2));
+        assertThat(enqueue("k", "x")).isEqualTo(cancelled);
+    }
+
+    @Test
     void version2ListsAndCancelsTheJobsOfVersion1() {
         for (String key : new String[] {"a", "b", "c", "d"}) {
             enqueue(key, "x");

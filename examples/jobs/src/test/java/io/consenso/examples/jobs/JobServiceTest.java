@@ -110,6 +110,7 @@ class JobServiceTest {
                 "/queues/mail/jobs?attempts=x",
                 "/queues/mail/claims",
                 "/queues/mail/claims?worker=w&lease=-1",
+                "/queues/mail/leases?worker=w&lease=-1",
                 "/jobs/1/fail?attempt=",
                 "/jobs/99999999999999999999/revive")) {
             requests.add(request(path).header("Idempotency-Key", "bad").POST(BodyPublishers.ofString("text")));
@@ -129,7 +130,10 @@ class JobServiceTest {
         post("/queues/Mail/jobs", "hello", 400);
         assertThat(post("/queues/mail/claims?worker=w", "", 200)).contains("hello");
         post("/queues/mail/claims?worker=w", "", 204);
+        post("/queues/mail/leases?worker=w", "", 204);
         cluster.disconnectLeader("jobs");
+        post("/queues/mail/leases?worker=w", "", 204);
+        post("/queues/mail/leases?worker=another", "", 409);
         post("/jobs/2/complete?attempt=1", "sent", 404);
         String done = post("/jobs/1/complete?attempt=1", "sent", 200);
 

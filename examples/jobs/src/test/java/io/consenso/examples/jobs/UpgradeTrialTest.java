@@ -29,7 +29,7 @@ class UpgradeTrialTest {
     @MethodSource("engines")
     void upgradesUnderEveryFault(EngineFactory<?> engine) {
         var released = ApplicationBuild.of(1, ReleasedJobQueue::new);
-        var next = ApplicationBuild.of(2, JobQueue::new).withNewRequests((random, client) -> newRequest(random));
+        var next = ApplicationBuild.of(3, JobQueue::new).withNewRequests((random, client) -> newRequest(random));
         Trial.ofUpgrade(engine, released, next)
                 .workload(Workload.commands(ReleasedJobQueue.SCHEMA, UpgradeTrialTest::oldCommand))
                 .run(3);
@@ -48,10 +48,12 @@ class UpgradeTrialTest {
     private static Request newRequest(RandomGenerator random) {
         int id = 1 + random.nextInt(JOBS);
         String queue = "q" + id % 2;
-        return switch (random.nextInt(3)) {
+        return switch (random.nextInt(4)) {
             case 0 ->
                 Request.command("", JobQueue.SCHEMA, new JobQueue.Enqueue("o" + id, queue, "x", 2, Optional.of("ann")));
             case 1 -> Request.command("", JobQueue.SCHEMA, new JobQueue.Cancel(id));
+            case 2 ->
+                Request.command("", JobQueue.SCHEMA, new JobQueue.Lease("l" + id, new JobQueue.Claim(queue, "w", 500)));
             default -> Request.query("", JobQueue.SCHEMA, new JobQueue.ByQueue(queue, null));
         };
     }
