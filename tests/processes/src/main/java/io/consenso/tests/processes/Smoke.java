@@ -28,6 +28,7 @@ import io.consenso.tests.processes.kv.UpgradeScenario;
 import io.consenso.tests.processes.ledger.LedgerKillScenario;
 import io.consenso.tests.processes.ledger.LedgerMembersScenario;
 import io.consenso.tests.processes.ledger.LedgerPowerScenario;
+import io.consenso.tests.processes.ledger.LedgerRetryScenario;
 import io.consenso.tests.processes.locks.LockScenario;
 import io.consenso.tests.processes.migration.TableMigrationScenario;
 import io.consenso.tests.processes.overload.OverloadScenario;
@@ -124,6 +125,7 @@ public final class Smoke implements Callable<Integer> {
                 new GrowingStateScenario(6),
                 new OverloadScenario(),
                 new LedgerKillScenario(),
+                new LedgerRetryScenario(),
                 new LedgerMembersScenario(),
                 new LedgerPowerScenario(false),
                 new LedgerPowerScenario(true),

@@ -95,7 +95,7 @@ final class LedgerLoad extends Load implements Flow.Subscriber<FeedEvent<Booking
         }
     }
 
-    private static ConsensusException expected(ExecutionException e) {
+    static ConsensusException expected(ExecutionException e) {
         if (e.getCause() instanceof ConsensusException failure) {
             return failure;
         }
