@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.check;
 
+import java.util.stream.Stream;
+import java.io.File;
+import io.consenso.DiskState;
 import io.consenso.PeerId;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
@@ -47,6 +50,19 @@ public final class SnapshotSize {
     /** Returns the number of pieces in which a peer fetches it. */
     public long pieces(Environment environment) {
         return bytes() / environment.options().snapshotChunkBytes();
+    }
+
+    /** Also counts the files of a state on disk, of which the stored snapshot has only the list. */
+    public long piecesWithFiles(Environment environment) {
+        long files = cluster.nodes().stream()
+                .filter(node -> node.isUp() && cluster.replica(node.peer()).isPresent() && !cluster.isWitness(node.peer()))
+                .filter(node -> cluster.machine(node.peer()).feature(DiskState.class).isPresent())
+                .flatMap(node -> storageOf(node).stateDirectory(Environment.FIRST_GROUP).stream())
+                .map(root -> root.resolve("files").toFile().listFiles())
+                .mapToLong(all -> all == null ? 0 : Stream.of(all).mapToLong(File::length).sum())
+                .max()
+                .orElse(0);
+        return (bytes() + files) / environment.options().snapshotChunkBytes();
     }
 
     /** Returns nothing while the description of the snapshot is damaged. */

@@ -243,7 +243,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
         if (environment.isSlow()) {
             return false;
         }
-        return first.group().snapshotSize().pieces(environment) < PIECES_UNDER_LOSS;
+        return first.group().snapshotSize().piecesWithFiles(environment) < PIECES_UNDER_LOSS;
     }
 
     /** A follower forwards commands one by one, and the first one is lost. The others must not be logged twice. */
