@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.check;
 
-import java.util.stream.Stream;
-import java.io.File;
 import io.consenso.DiskState;
 import io.consenso.PeerId;
 import io.consenso.spi.SnapshotStore;
@@ -11,10 +9,12 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trial.internal.environment.Environment;
+import java.io.File;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Measures the longest snapshot that a running node has of the first group. */
 public final class SnapshotSize {
@@ -55,11 +55,14 @@ public final class SnapshotSize {
     /** Also counts the files of a state on disk, of which the stored snapshot has only the list. */
     public long piecesWithFiles(Environment environment) {
         long files = cluster.nodes().stream()
-                .filter(node -> node.isUp() && cluster.replica(node.peer()).isPresent() && !cluster.isWitness(node.peer()))
-                .filter(node -> cluster.machine(node.peer()).feature(DiskState.class).isPresent())
+                .filter(node ->
+                        node.isUp() && cluster.replica(node.peer()).isPresent() && !cluster.isWitness(node.peer()))
+                .filter(node ->
+                        cluster.machine(node.peer()).feature(DiskState.class).isPresent())
                 .flatMap(node -> storageOf(node).stateDirectory(Environment.FIRST_GROUP).stream())
                 .map(root -> root.resolve("files").toFile().listFiles())
-                .mapToLong(all -> all == null ? 0 : Stream.of(all).mapToLong(File::length).sum())
+                .mapToLong(all ->
+                        all == null ? 0 : Stream.of(all).mapToLong(File::length).sum())
                 .max()
                 .orElse(0);
         return (bytes() + files) / environment.options().snapshotChunkBytes();
