@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.ReplicatedState;
+import io.consenso.internal.disk.ErasableState;
 import io.consenso.storage.rocksdb.internal.state.batch.IdempotencyKeys;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.io.ByteArrayInputStream;
@@ -15,6 +16,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -197,6 +201,35 @@ class IdempotencyKeysTest {
         assertThat(send("39:2", MUST_NOT_RUN)).isEqualTo("39:2");
         assertThat(send("39:2", MUST_NOT_RUN)).isEqualTo("39:2");
         assertThat(storedRows()).isEqualTo(2);
+    }
+
+    @Test
+    void anErasureLeavesNothingOfAnExpiredKey() throws Exception {
+        String secret = "Zq8vK3xW7pLm2RtY";
+        Path live = builds.newDirectory();
+        ScriptedMachine erased = builds.open(live, new Keyed());
+        send(erased, secret + ":1", put("a"));
+        assertThat(contents(builds.capture(erased))).contains(secret);
+        now += DAY;
+        send(erased, "later:1", put("a"));
+
+        for (var step : erased.feature(ErasableState.class).orElseThrow().erasure(() -> Long.MAX_VALUE)) {
+            long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+            while (!step.attempt().run()) {
+                assertThat(System.nanoTime() - deadline).as(step.activity()).isNegative();
+            }
+        }
+        assertThat(contents(live).contains(secret)).isFalse();
+    }
+
+    private static String contents(Path directory) throws IOException {
+        var text = new StringBuilder();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                text.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return text.toString();
     }
 
     @Test
