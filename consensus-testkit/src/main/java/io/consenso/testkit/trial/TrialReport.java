@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * @param framesLost lost frames
  * @param faults how often each kind of fault was injected
  * @param effects how often each kind of load, misbehavior and delay occurred
- * @param traceHash a hash of all events; the same for the same seeds
+ * @param traceHash a hash of all events; the same for the same seeds, unless the state is in RocksDB
  */
 public record TrialReport(
         long runs,
