@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,8 @@ public final class Addresses {
     private static final Pattern BARE_IPV6 = Pattern.compile(
             "(?<![^\\s=,])([0-9A-Fa-f]{0,4}:[0-9A-Fa-f]{0,4}:[0-9A-Fa-f:.]{0,40}(?:%[A-Za-z0-9_.-]{1,64})?)"
                     + "(:[0-9]{1,5})(?![^\\s,])");
+
+    private static final Pattern STANDBY = Pattern.compile("(?i)/\\s*+stand-?by\\s*+$");
 
     private Addresses() {}
 
@@ -87,6 +90,34 @@ public final class Addresses {
             }
         }
         return Collections.unmodifiableMap(peers);
+    }
+
+    /**
+     * Returns the peers for the transport of this process, in a list of wanted members. It leaves out the other {@linkplain
+     * #asStandby stand-bys}, so that they never count as founders. The autopilot connects to them.
+     */
+    public static Map<PeerId, InetSocketAddress> parsePeers(String text, PeerId self) {
+        List<String> items = atLeastOne(MemberList.PEERS.items(text), "id=host:port");
+        Map<PeerId, InetSocketAddress> peers = new LinkedHashMap<>(
+                parsePeers(items.stream().map(Addresses::withoutRole).collect(Collectors.joining(","))));
+        Iterator<String> item = items.iterator();
+        peers.keySet().removeIf(peer -> isStandby(item.next()) && !peer.equals(self));
+        return Collections.unmodifiableMap(peers);
+    }
+
+    /** Returns the address with the suffix {@code /standby}, which marks a stand-by among the wanted members. */
+    public static String asStandby(String address) {
+        return withoutRole(address) + "/standby";
+    }
+
+    /** Returns whether the address of a wanted member is that of a {@linkplain #asStandby stand-by}. */
+    public static boolean isStandby(String address) {
+        return address.contains("/") && STANDBY.matcher(address).find();
+    }
+
+    /** Returns the address of a wanted member without the suffix of a {@linkplain #asStandby stand-by}. */
+    public static String withoutRole(String address) {
+        return isStandby(address) ? STANDBY.matcher(address).replaceFirst("").strip() : address;
     }
 
     /** Returns the ids in a text such as {@code a, b}. A blank text has none. */
@@ -140,6 +171,8 @@ public final class Addresses {
             return Optional.of("there is a comma, but only one address is expected");
         } else if (address.chars().anyMatch(each -> each == ';' || Character.isWhitespace(each))) {
             return Optional.of("there is a space or ';' inside, but only a comma separates addresses");
+        } else if (isStandby(address)) {
+            return Optional.of("leave out the path /standby, which only the wanted members of an autopilot can have");
         } else if (address.contains("/")) {
             return Optional.of("leave out the path");
         }

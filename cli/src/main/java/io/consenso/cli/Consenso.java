@@ -49,6 +49,7 @@ import picocli.CommandLine.Command;
             DirectoryCommand.Dump.class,
             RepairCommand.class,
             RecoverCommand.class,
+            TakeOverCommand.class,
             RemoveGroupCommand.class,
             AutoComplete.GenerateCompletion.class
         },

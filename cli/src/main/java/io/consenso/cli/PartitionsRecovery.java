@@ -8,46 +8,34 @@ import io.consenso.cli.internal.RecoveryPlan;
 import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.cli.internal.SurvivingCopy;
 import io.consenso.runtime.Node;
-import io.consenso.runtime.StoredGroup;
-import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
-import io.consenso.storage.rocksdb.GroupRemoval;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
-import io.consenso.storage.rocksdb.RocksOptions;
-import io.consenso.storage.rocksdb.RocksStorage;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Does the part of one node in the recovery of all partitions of a name.
+ * Plans the recovery of all partitions of a name, together with the other nodes.
  *
  * @param peers all nodes, with this one and the lost ones
  * @param timeout how long to wait for the other surviving nodes
- * @param author empty if nothing may change
+ * @param isConfirmed whether the plans will be carried out
  */
 record PartitionsRecovery(
         Path data,
-        Network network,
+        RecoverySteps.Network network,
         Set<PeerId> peers,
         Set<PeerId> lost,
         Duration timeout,
-        Optional<String> author,
+        boolean isConfirmed,
         Progress progress) {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
-
-    /** Listens at the address of a node. */
-    interface Network {
-        Transport bind(PeerId self, String cluster) throws IOException;
-    }
 
     /** Agrees on the plans with the other surviving nodes. Changes nothing, and closes the storage. */
     List<RecoveryPlan> plan(ReadOnlyStorage storage, String set) throws IOException, InterruptedException {
@@ -58,8 +46,8 @@ record PartitionsRecovery(
         Set<PeerId> others = new TreeSet<>(peers);
         others.removeAll(lost);
         others.remove(storage.self());
-        String options = "--peers " + new TreeSet<>(peers) + " --lost " + new TreeSet<>(lost)
-                + (author.isPresent() ? " --yes" : "");
+        String options =
+                "--peers " + new TreeSet<>(peers) + " --lost " + new TreeSet<>(lost) + (isConfirmed ? " --yes" : "");
         try (Node node = Node.start(network.bind(storage.self(), storage.cluster()), self -> storage)) {
             List<SurvivingCopy> own = new ArrayList<>();
             for (String group : new StoredPartitions(storage).groupsOf(set)) {
@@ -96,41 +84,6 @@ record PartitionsRecovery(
             throw new IllegalStateException(
                     "something answers at " + answering + ", which --lost names. Nothing has changed here."
                             + " Stop all nodes, and whatever else listens there. If such a node has its data, run the command on it, too");
-        }
-    }
-
-    /** Changes the copies of this node. Returns where it has moved those that must not start, if there are any. */
-    @SuppressWarnings("try") // the ownership is only held
-    Optional<Path> carryOut(List<RecoveryPlan> plans, PeerId self, String cluster) throws IOException {
-        List<String> chosen = plans.stream()
-                .filter(plan -> self.value().equals(plan.recoveredOn()))
-                .map(RecoveryPlan::group)
-                .toList();
-        List<String> outdated = plans.stream()
-                .filter(plan -> plan.movedAsideOn().contains(self.value()))
-                .map(RecoveryPlan::group)
-                .toList();
-        try (Closeable ownership = FileOwnership.keep(data)) {
-            if (!chosen.isEmpty()) {
-                continueAlone(chosen, self, cluster);
-            }
-            return outdated.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(GroupRemoval.moveAside(data, outdated, progress::step));
-        } catch (IOException e) {
-            throw new IOException(
-                    e.getMessage() + ". The recovery is incomplete. Repeat it on all nodes before you start any", e);
-        }
-    }
-
-    private void continueAlone(List<String> groups, PeerId self, String cluster) throws IOException {
-        RocksOptions options = RocksOptions.builder().cluster(cluster).build();
-        try (Storage storage = RocksStorage.at(data, options).open(self);
-                Node node = Node.start(network.bind(self, cluster), same -> storage)) {
-            for (String group : groups) {
-                progress.step("recovering group " + group);
-                SurvivingCopy.survivor(node, new StoredGroup(storage, group)).continueAlone(author.orElseThrow());
-            }
         }
     }
 }

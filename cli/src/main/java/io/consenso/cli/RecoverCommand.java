@@ -145,16 +145,15 @@ final class RecoverCommand extends DirectoryCommand {
                     .filter(name -> PartitionName.isNameOfSet(name) && engine == null)
                     .orElseThrow(() -> new IllegalArgumentException(
                             "--lost needs the name of all partitions as --group, and takes no --engine"));
-            PartitionsRecovery recovery = new PartitionsRecovery(
-                    data,
-                    (self, cluster) -> network.bind(NettyOptions.builder(self, addresses), cluster),
-                    addresses.keySet(),
-                    gone,
-                    wait,
-                    yes ? Optional.of(author()) : Optional.empty(),
-                    progress);
-            List<RecoveryPlan> plans = recovery.plan(storage, set);
-            Optional<Path> aside = yes ? recovery.carryOut(plans, storage.self(), storage.cluster()) : Optional.empty();
+            RecoverySteps.Network bound =
+                    (self, cluster) -> network.bind(NettyOptions.builder(self, addresses), cluster);
+            List<RecoveryPlan> plans = new PartitionsRecovery(
+                            data, bound, addresses.keySet(), gone, wait, yes, progress)
+                    .plan(storage, set);
+            Optional<Path> aside = yes
+                    ? new RecoverySteps(data, bound, progress)
+                            .carryOut(plans, storage.self(), storage.cluster(), each -> each.continueAlone(author()))
+                    : Optional.empty();
             return new PartitionsResult(yes, plans, aside.map(Path::toString).orElse(null));
         }
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.cli.internal.ArchiveDownload;
 import io.consenso.cli.internal.ArchiveRestore;
@@ -12,6 +13,7 @@ import io.consenso.cli.internal.Ranges;
 import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
 import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Storage;
@@ -35,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -103,6 +106,11 @@ final class RestoreCommand extends DirectoryCommand {
             description = "The partitions for this node, such as 0-21,40; all by default.")
     private String only;
 
+    @Option(
+            names = "--take-over",
+            description = "Ends the former history: its members stop for good when they learn of it. Never for a test.")
+    private boolean takesOver;
+
     @Spec
     private CommandSpec command;
 
@@ -158,7 +166,17 @@ final class RestoreCommand extends DirectoryCommand {
             ArchiveSelection all = ArchiveSelection.of(archive.groups(), from, group, isGroupExplicit());
             ArchiveSelection selected = only == null ? all : all.only(only);
             ArchiveRestore restore = new ArchiveRestore(archive, selected, Optional.ofNullable(history), moment);
-            rows = inStorage(storage -> restore.writeTo(storage, id, steps));
+            requireSameName(selected.source(), selected.target());
+            rows = inStorage(storage -> {
+                List<ArchiveRestore.Row> written = restore.writeTo(storage, id, steps);
+                for (ArchiveRestore.Row row : takesOver ? written : List.<ArchiveRestore.Row>of()) {
+                    // The running history may be a later one than the restored one.
+                    Stream<GroupIdentity> known =
+                            archive.histories(row.group()).stream().map(ArchivedHistory::identity);
+                    Backup.declareTakeOver(storage, row.group(), known.toArray(GroupIdentity[]::new));
+                }
+                return written;
+            });
             warning = restore.warning();
             lines.addAll(restore.report());
             lines.add(
@@ -168,6 +186,14 @@ final class RestoreCommand extends DirectoryCommand {
         }
         warning.ifPresent(text -> command.commandLine().getErr().println("consenso: warning: " + text));
         return print(lines, rows);
+    }
+
+    /** Members learn of a take-over only under the name of their group. */
+    private void requireSameName(String former, String name) {
+        if (takesOver && !former.equals(name)) {
+            throw new IllegalArgumentException(
+                    "--take-over needs the former name '" + former + "', not '" + name + "'");
+        }
     }
 
     private String startAlone() {
@@ -220,8 +246,15 @@ final class RestoreCommand extends DirectoryCommand {
 
     private int restorePartitions(PartitionsBackup backup, InputStream in) throws IOException {
         Selection selected = select(backup);
-        StoredPartitions.Restored done = inStorage(
-                storage -> new StoredPartitions(storage).restore(backup, in, selected.numbers(), selected.set(), id));
+        requireSameName(backup.name(), selected.set());
+        StoredPartitions.Restored done = inStorage(storage -> {
+            var restored = new StoredPartitions(storage).restore(backup, in, selected.numbers(), selected.set(), id);
+            for (int number :
+                    selected.numbers().stream().filter(any -> takesOver).toArray()) {
+                Backup.declareTakeOver(storage, new PartitionName(selected.set(), number, backup.count()).group());
+            }
+            return restored;
+        });
         BitSet others = Ranges.all(backup.count());
         others.andNot(selected.numbers());
         return print(
@@ -258,12 +291,17 @@ final class RestoreCommand extends DirectoryCommand {
                     + "' as in CONSENSO_GROUP; to restore it under that name, give it with --group");
         }
         stored.flatMap(PartitionName::parse).ifPresent(former -> requireSameKeys(former, name));
+        requireSameName(stored.orElse(name), name);
         Optional<PartitionName> part = PartitionName.parse(name);
         Backup backup = inStorage(storage -> {
             if (part.isPresent()) {
                 new StoredPartitions(storage).prepare(part.get());
             }
-            return Backup.restore(in, storage, name, id);
+            Backup restored = Backup.restore(in, storage, name, id);
+            if (takesOver) {
+                Backup.declareTakeOver(storage, name);
+            }
+            return restored;
         });
         String renamed = other.map(former -> " group '" + former + "' as '" + name + "',")
                 .orElse("");

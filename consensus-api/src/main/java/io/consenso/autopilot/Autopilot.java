@@ -40,6 +40,9 @@ import org.slf4j.event.Level;
  * an empty storage. It changes one voter at a time, and only while a majority is healthy and all that answer want the same.
  * Otherwise it waits, and {@link Replica#advice} says why. Silence never founds a group or removes a wanted member.
  *
+ * <p>It keeps each {@linkplain WantedMembers#read stand-by} as a learner. No change of the voters waits for a stand-by. If
+ * the list swaps the roles, it promotes the new voters before it demotes the old ones.
+ *
  * <p>If the stop of unwanted members would cost the majority, the leader removes them after 10 s, provided that a
  * majority of the wanted members are healthy voters. It gives up an addition if the new process is silent for 15 s or
  * leaves the list. It also gives up a change whose voters have no healthy majority, and a removal that waits for a
@@ -171,7 +174,7 @@ public final class Autopilot implements AutoCloseable {
                 : Optional.of(
                         "may not found one; start the members that have the data, restore a backup, or, if the group is new, allow founding");
         Wanted wanted = reader.get(startNanos);
-        Set<PeerId> voters = wanted.members().keySet();
+        Set<PeerId> voters = wanted.voters();
         NodeAccess.setWantsOtherVoters(
                 replica, !voters.isEmpty() && !voters.equals(status.membership().voters()));
         boolean stopsSoon = leave.filter(GracefulLeave::stopsSoon).isPresent();
@@ -329,7 +332,7 @@ public final class Autopilot implements AutoCloseable {
         }
 
         private boolean hasStepAhead(GroupView now) {
-            Set<PeerId> wanted = now.wanted().members().keySet();
+            Set<PeerId> wanted = now.wanted().voters();
             return now.members().change().isPresent()
                     || (!wanted.isEmpty() && !wanted.equals(now.members().voters()))
                     || decided.orElse(List.of()).stream().anyMatch(Step.Change.class::isInstance);

@@ -124,8 +124,8 @@ record BootstrapPlanner(GroupView now) {
                 .filter(report -> report.phase() == Phase.FOUNDING)
                 .flatMap(report -> report.standing().founders().stream())
                 .findFirst();
-        Set<PeerId> founders = begun.<Set<PeerId>>map(Membership::voters)
-                .orElse(now.wanted().members().keySet());
+        Set<PeerId> founders =
+                begun.<Set<PeerId>>map(Membership::voters).orElse(now.wanted().voters());
         Set<PeerId> needed = new TreeSet<>(founders);
         needed.addAll(now.wanted().members().keySet());
         Predicate<Report> agrees = report -> report.refusesFounding().isEmpty()

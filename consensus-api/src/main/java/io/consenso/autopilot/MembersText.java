@@ -14,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /** Reads a list of members as people write it. */
@@ -29,9 +31,14 @@ final class MembersText {
 
     Map<PeerId, String> parse(String text) {
         List<String> warnings = new ArrayList<>();
-        String list = String.join(",", Words.wantedPeers(text, warnings::add));
+        List<String> items = Words.wantedPeers(text, warnings::add);
+        String list = items.stream().map(Addresses::withoutRole).collect(Collectors.joining(","));
+        Iterator<String> item = items.iterator();
         Map<PeerId, String> members = new TreeMap<>();
-        Addresses.parsePeers(list).forEach((id, address) -> members.put(id, Addresses.format(address)));
+        Addresses.parsePeers(list).forEach((id, parsed) -> {
+            String address = Addresses.format(parsed);
+            members.put(id, Addresses.isStandby(item.next()) ? Addresses.asStandby(address) : address);
+        });
         if (!warnings.isEmpty() && !text.equals(lastText)) {
             LOG.warn("the wanted members are only {}: {}", members.keySet(), warnings.get(0));
         }

@@ -31,6 +31,8 @@ final class MembershipReconciler {
     private final PeerHealth peerHealth;
     private final Membership members;
     private final Wanted wanted;
+    private final Set<PeerId> wantedVoters;
+    private final Standbys standbys;
     private final Optional<PeerId> leader;
 
     /** Whether an unwanted voter stays until one change replaces it with its successor. */
@@ -42,7 +44,9 @@ final class MembershipReconciler {
         peerHealth = new PeerHealth(now, settleNanos);
         members = now.members();
         wanted = now.wanted();
-        replaces = mayReplace && members.voters().size() >= wanted.members().size();
+        wantedVoters = wanted.voters();
+        standbys = new Standbys(now, peerHealth);
+        replaces = mayReplace && members.voters().size() >= wantedVoters.size();
     }
 
     /** Returns the possible steps, the most urgent first. A later one is for when the earlier ones are refused. */
@@ -50,6 +54,8 @@ final class MembershipReconciler {
         Set<PeerId> concerned = new TreeSet<>(members.members().keySet());
         concerned.addAll(wanted.members().keySet());
         concerned.removeIf(peerHealth::isForeign);
+        // Such a process matters only for its own steps; see Standbys.
+        List<PeerId> deciding = among(concerned, peer -> members.isVoter(peer) || !wanted.isStandby(peer));
         try {
             return outdated(concerned)
                     .or(() -> lossOfMajority(members.voters()))
@@ -57,7 +63,7 @@ final class MembershipReconciler {
                             .filter(Membership.Change::isDecided)
                             .flatMap(change -> lossOfMajority(change.voters())))
                     .or(this::lackOfMajority)
-                    .or(() -> now.disagreement(concerned))
+                    .or(() -> now.disagreement(deciding))
                     .or(() -> members.change().map(this::onChangeInProgress))
                     .map(List::of)
                     .orElseGet(this::changes)
@@ -74,16 +80,20 @@ final class MembershipReconciler {
         steps.addAll(removeHealthy(urgent()));
         steps.addAll(add());
         storeAddresses().ifPresent(steps::add);
-        List<PeerId> lacking =
-                among(wanted.members().keySet(), peer -> !members.isVoter(peer) || !peerHealth.isHealthy(peer));
+        List<PeerId> lacking = among(wantedVoters, peer -> !members.isVoter(peer) || !peerHealth.isHealthy(peer));
         // A healthy member stays until the wanted ones can do without it.
         if (lacking.isEmpty()) {
-            steps.addAll(removeHealthy(among(members.members().keySet(), peer -> !wanted.contains(peer))));
+            steps.addAll(removeHealthy(among(members.members().keySet(), this::isSurplus)));
         } else if (lacking.stream().allMatch(this::isSurplusWitness)) {
-            among(members.witnesses(), peer -> !wanted.contains(peer))
-                    .forEach(peer -> steps.add(remove(peer, "is not wanted")));
+            among(members.witnesses(), this::isSurplus).forEach(peer -> steps.add(dismiss(peer)));
         }
-        return steps.isEmpty() ? List.of(lacking.isEmpty() ? new Step.Rest() : awaitWanted(lacking)) : steps;
+        steps.addAll(standbys.additions());
+        return steps.isEmpty() ? List.of(lacking.isEmpty() ? standbys.restOrWait() : awaitWanted(lacking)) : steps;
+    }
+
+    /** Returns whether a member should leave the group, or give up its vote. */
+    private boolean isSurplus(PeerId peer) {
+        return members.isVoter(peer) ? !wanted.isVoter(peer) : !wanted.contains(peer);
     }
 
     /** With old members, this process would take replaced storages for lost ones. */
@@ -117,7 +127,8 @@ final class MembershipReconciler {
                         among(members.voters(), peer -> !peerHealth.isUsable(peer) || peerHealth.hasLostStorage(peer)),
                         members.voters())
                 || !lossBesideWitness().isEmpty();
-        String reason = "waits for a healthy majority: " + peerHealth.describe(unhealthy) + lossBesideWitness();
+        String reason = "waits for a healthy majority: " + peerHealth.describe(unhealthy) + lossBesideWitness()
+                + (wanted.isStandby(now.self()) ? ". If their site is lost, the stand-bys can take over" : "");
         return Optional.of(isFault ? Step.Wait.fault(reason) : Step.Wait.expected(reason));
     }
 
@@ -158,7 +169,7 @@ final class MembershipReconciler {
         List<PeerId> joining = among(change.voters(), peer -> !members.isVoter(peer));
         List<PeerId> failed = among(
                 joining,
-                peer -> !wanted.contains(peer)
+                peer -> !wanted.isVoter(peer)
                         || peerHealth.hasLostStorage(peer)
                         || (now.report(peer).isPresent()
                                 ? !peerHealth.isUsable(peer)
@@ -191,7 +202,7 @@ final class MembershipReconciler {
      */
     private List<Step> removeUseless() {
         List<PeerId> all = among(members.members().keySet(), this::mayLeave);
-        List<PeerId> failed = among(all, peer -> !wanted.contains(peer) && !peerHealth.isHealthy(peer));
+        List<PeerId> failed = among(all, peer -> isSurplus(peer) && !peerHealth.isHealthy(peer));
         return Stream.concat(
                         all.stream()
                                 .filter(peerHealth::hasLostStorage)
@@ -199,14 +210,12 @@ final class MembershipReconciler {
                         failed.stream()
                                 .filter(peer -> !awaitsSuccessor(peer))
                                 .filter(peer -> failed.size() > 1 || !isWorthWaitingFor(peer))
-                                .map(peer -> remove(peer, "is not wanted")))
+                                .map(this::dismiss))
                 .toList();
     }
 
     private boolean awaitsSuccessor(PeerId peer) {
-        return replaces
-                && members.isVoter(peer)
-                && members.voters().size() == wanted.members().size();
+        return replaces && members.isVoter(peer) && members.voters().size() == wantedVoters.size();
     }
 
     /**
@@ -220,8 +229,8 @@ final class MembershipReconciler {
         int voters = members.voters().size();
         return members.isVoter(peer)
                 && voters % 2 == 1
-                && voters <= wanted.members().size()
-                && among(wanted.members().keySet(), other -> !members.isVoter(other) && peerHealth.isUsable(other))
+                && voters <= wantedVoters.size()
+                && among(wantedVoters, other -> !members.isVoter(other) && peerHealth.isUsable(other))
                         .isEmpty();
     }
 
@@ -233,10 +242,10 @@ final class MembershipReconciler {
         List<PeerId> stopping =
                 among(members.voters(), peer -> !wanted.contains(peer) && now.says(peer, Report::stopsSoon));
         List<PeerId> missing = among(members.voters(), peer -> stopping.contains(peer) || !peerHealth.isHealthy(peer));
-        int staying = among(members.voters(), peer -> wanted.contains(peer) && peerHealth.isHealthy(peer))
+        int staying = among(members.voters(), peer -> wanted.isVoter(peer) && peerHealth.isHealthy(peer))
                 .size();
         boolean areEnough =
-                2 * staying > Math.max(wanted.members().size(), members.voters().size() - stopping.size());
+                2 * staying > Math.max(wantedVoters.size(), members.voters().size() - stopping.size());
         return areEnough && isTooMany(missing, members.voters()) ? among(stopping, this::mayLeave) : List.of();
     }
 
@@ -255,7 +264,7 @@ final class MembershipReconciler {
     }
 
     private List<Step> add() {
-        return wanted.members().keySet().stream()
+        return wantedVoters.stream()
                 .filter(peer -> !members.isVoter(peer) && peerHealth.isUsable(peer) && !isSurplusWitness(peer))
                 .filter(peer -> !members.contains(peer) || !peerHealth.hasLostStorage(peer))
                 .sorted(Comparator.comparing(peer -> now.says(peer, Report::isWitness)))
@@ -311,15 +320,22 @@ final class MembershipReconciler {
                     : handOvers;
         }
         return first(unwanted, members::isWitness).or(() -> unwanted.stream().findFirst()).stream()
-                .map(peer -> remove(peer, "is not wanted"))
+                .map(this::dismiss)
                 .toList();
     }
 
     private List<Step> handOvers() {
-        return wanted.members().keySet().stream()
+        return wantedVoters.stream()
                 .filter(peer -> members.isVoter(peer) && !members.isWitness(peer) && peerHealth.isHealthy(peer))
                 .<Step>map(Step.HandOver::new)
                 .toList();
+    }
+
+    /** A voter that becomes a stand-by keeps its data. */
+    private Step dismiss(PeerId peer) {
+        return wanted.isStandby(peer) && !members.isWitness(peer) && !peerHealth.hasLostStorage(peer)
+                ? new Step.Change("makes " + peer + " a stand-by", members.withLearner(peer, wanted.address(peer)))
+                : remove(peer, "is not wanted");
     }
 
     private Step remove(PeerId peer, String reason) {

@@ -126,7 +126,12 @@ record PeerHealth(GroupView now, long settleNanos) {
                     ? "has lost its data, or still founds the group"
                     : "has lost its data";
         }
-        return "is not ready (" + report.get().health().problem().orElse("not a voter yet") + ")";
+        return "is not ready ("
+                + report.get()
+                        .health()
+                        .problem()
+                        .orElse(now.wanted().isStandby(peer) ? "not added yet" : "not a voter yet")
+                + ")";
     }
 
     /** Only a healthy majority can remove a member. */

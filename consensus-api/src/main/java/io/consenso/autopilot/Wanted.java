@@ -2,16 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.autopilot;
 
+import io.consenso.Addresses;
 import io.consenso.PeerId;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What the source of the wanted members has said.
  *
- * @param members the last list that could be read; empty before the first one
+ * @param members the last list that could be read; empty before the first one. The addresses of stand-bys keep
+ *     their suffix, also in reports. So a build that knows no stand-bys sees another list than its own, and changes nothing
  * @param failure why that list may be outdated
  * @param isSettled whether the source has returned this list for some time
  */
@@ -25,7 +31,23 @@ record Wanted(SortedMap<PeerId, String> members, Optional<String> failure, boole
         return members.containsKey(peer);
     }
 
+    boolean isStandby(PeerId peer) {
+        return Addresses.isStandby(members.getOrDefault(peer, ""));
+    }
+
+    boolean isVoter(PeerId peer) {
+        return contains(peer) && !isStandby(peer);
+    }
+
+    SortedSet<PeerId> voters() {
+        return members.keySet().stream().filter(this::isVoter).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    List<PeerId> standbys() {
+        return members.keySet().stream().filter(this::isStandby).toList();
+    }
+
     String address(PeerId peer) {
-        return Objects.requireNonNull(members.get(peer));
+        return Addresses.withoutRole(Objects.requireNonNull(members.get(peer)));
     }
 }

@@ -19,6 +19,9 @@ public interface WantedMembers {
      * Returns the id and the address of each wanted member. Called about twice per second, by one thread at a time. It may
      * block. While it throws or returns no member, the autopilot changes nothing. The autopilots of a node that have this
      * source and the same interval share its results.
+     *
+     * <p>A member whose address ends with {@linkplain io.consenso.Addresses#asStandby /standby} is a stand-by. It gets the
+     * whole log and serves requests, but never votes or leads.
      */
     Map<PeerId, String> read() throws IOException;
 
@@ -52,7 +55,7 @@ public interface WantedMembers {
     }
 
     /**
-     * Returns the members in a text such as {@code a=one:7000, b=two:7000}.
+     * Returns the members in a text such as {@code a=one:7000, b=two:7000, d=four:7000/standby}.
      *
      * @throws IllegalArgumentException if the text is no such list, or if it breaks off at a comment that names a member
      */

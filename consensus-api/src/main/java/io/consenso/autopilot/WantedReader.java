@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.autopilot;
 
+import io.consenso.Addresses;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.runtime.Node;
@@ -12,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -211,9 +211,12 @@ final class WantedReader {
                     "there are " + read.size() + ", but 1 to " + MEMBERS_MAX + " are allowed");
         }
         SortedMap<PeerId, String> members = new TreeMap<>();
-        read.forEach((peer, address) -> members.put(peer, address.strip()));
-        if (Set.copyOf(members.values()).size() < members.size()) {
+        read.forEach((peer, address) ->
+                members.put(peer, Addresses.isStandby(address) ? Addresses.asStandby(address) : address.strip()));
+        if (members.values().stream().map(Addresses::withoutRole).distinct().count() < members.size()) {
             throw new IllegalArgumentException("two of them have the same address: " + members);
+        } else if (members.values().stream().allMatch(Addresses::isStandby)) {
+            throw new IllegalArgumentException("all of them are stand-bys, but a group needs a voter");
         }
         return Collections.unmodifiableSortedMap(members);
     }
@@ -222,7 +225,7 @@ final class WantedReader {
     private void connect(SortedMap<PeerId, String> members, Reading before) {
         members.forEach((peer, address) -> {
             if (before.failure().isPresent() || !address.equals(before.members().get(peer))) {
-                transport.connect(peer, address);
+                transport.connect(peer, Addresses.withoutRole(address));
             }
         });
     }

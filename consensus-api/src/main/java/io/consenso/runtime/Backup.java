@@ -35,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -231,6 +232,44 @@ public record Backup(long index, long length, int checksum) {
     }
 
     /**
+     * Declares a restore as a take-over, before the first start. The restored group then ends the history that was
+     * restored. A member of that history that learns of this, from a member of the new one or from the archive, halts and
+     * does not start again. Never call this for a test.
+     *
+     * @param others further histories of the group to end, such as the running one if the backup is of an earlier one
+     * @throws IllegalStateException unless the storage has a complete restore of a group that had an id
+     */
+    public static void declareTakeOver(Storage storage, String group, GroupIdentity... others) throws IOException {
+        RuntimeState state = RuntimeState.parseFrom(
+                storage.log(group).hardState().orElse(Bytes.EMPTY).toArray());
+        Optional<SnapshotStore.Stored> snapshot = storage.snapshots(group).latest();
+        Optional<GroupIdentity> restored = Optional.empty();
+        if (state.hasRestoredHistory()) {
+            restored = Optional.of(IdentityCodec.decode(state.getRestoredHistory()));
+        } else if (state.getRestored() && !state.getRestoreIncomplete() && snapshot.isPresent()) {
+            try (InputStream in = storage.snapshots(group).open(snapshot.get())) {
+                restored = identityIn(new Content(in));
+            }
+        }
+        GroupIdentity own = restored.orElseThrow(() -> new IllegalStateException(
+                "a take-over needs a complete restore of group '" + group + "' that has not started, and has an id"));
+        RuntimeState declared = state.toBuilder()
+                .clearEndingHistories()
+                .addAllEndingHistories(Stream.concat(Stream.of(own), Stream.of(others))
+                        .filter(history -> history.groupId() == own.groupId())
+                        .map(GroupIdentity::historyId)
+                        .distinct()
+                        .toList())
+                .build();
+        writeHardState(storage, group, Bytes.wrap(declared.toByteArray()));
+    }
+
+    private static void writeHardState(Storage storage, String group, Bytes state) throws IOException {
+        storage.write(List.of(new Storage.GroupBatch(
+                group, new Log.Batch(Optional.of(state), OptionalLong.empty(), List.of(), Optional.empty()))));
+    }
+
+    /**
      * Creates a new group whose state is read from a stream, in a storage that no node uses. This is the fastest way to load
      * much data, because it does not pass through the log. Continue as after {@link #restore}. Does not close the stream.
      *
@@ -277,8 +316,7 @@ public record Backup(long index, long length, int checksum) {
             throw new IllegalStateException("the storage has data of group '" + group + "'; use an empty one");
         }
         // First, so that a replica does not start with an empty state if the rest fails.
-        storage.write(List.of(new Storage.GroupBatch(
-                group, new Log.Batch(Optional.of(marker), OptionalLong.empty(), List.of(), Optional.empty()))));
+        writeHardState(storage, group, marker);
         return snapshots.create(new SnapshotMeta(index, 1, Membership.of(List.of(self))));
     }
 

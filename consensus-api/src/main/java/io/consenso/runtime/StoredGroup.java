@@ -7,6 +7,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.Internal;
 import io.consenso.engine.EngineFactory;
 import io.consenso.internal.LengthPrefixed;
+import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.Continuation;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -113,6 +115,19 @@ public final class StoredGroup {
         long compacted = snapshot.map(stored -> stored.meta().membership().index())
                 .orElse(log.floor().index());
         return compacted <= membersIndex && !later.contains(Entry.Kind.MEMBERSHIP);
+    }
+
+    /** Returns the log time of the newest command, if one of the last thousand entries has a time. */
+    public OptionalLong lastCommandMillis() throws IOException {
+        for (long index = log.lastIndex(); index >= Math.max(log.firstIndex(), log.lastIndex() - 1_000); index--) {
+            for (Entry entry : log.entries(index, index + 1, READ_BYTES)) {
+                long millis = new LogPoint(entry.index() - 1, 0).next(entry).timeMillis();
+                if (millis > 0) {
+                    return OptionalLong.of(millis);
+                }
+            }
+        }
+        return OptionalLong.empty();
     }
 
     private RuntimeState state() throws IOException {

@@ -171,6 +171,18 @@ public final class SurvivingReplica {
      *     and check again
      */
     public Report continueAlone(String author) throws IOException {
+        return beginHistory(author, false);
+    }
+
+    /**
+     * Does the same as {@link #continueAlone}, and also ends the former history. A former member that learns of this, from
+     * a member of the new history or from the archive, halts and does not start again.
+     */
+    public Report takeOver(String author) throws IOException {
+        return beginHistory(author, true);
+    }
+
+    private Report beginHistory(String author, boolean isTakeOver) throws IOException {
         node.acquire(group);
         try {
             Stored stored = read();
@@ -178,7 +190,7 @@ public final class SurvivingReplica {
             if (report.refusal().isPresent()) {
                 throw new IllegalStateException(report.refusal().get());
             }
-            write(stored, author, report);
+            write(stored, author, report, isTakeOver);
             return report;
         } finally {
             node.release(group);
@@ -360,7 +372,7 @@ public final class SurvivingReplica {
                 .allMatch(voters -> alive.stream().filter(voters::isVoter).count() >= engine.electionQuorum(voters));
     }
 
-    private void write(Stored stored, String author, Report report) throws IOException {
+    private void write(Stored stored, String author, Report report, boolean isTakeOver) throws IOException {
         long storageId = node.resources().host().random().nextLong() | 1;
         Log.Batch change = engine.continueAlone(stored.boot(), storageId);
         Continuation.Builder continuation = Continuation.newBuilder()
@@ -372,6 +384,11 @@ public final class SurvivingReplica {
         report.members().members().keySet().stream()
                 .filter(peer -> !peer.equals(node.self()))
                 .forEach(peer -> continuation.addLost(peer.value()));
+        if (isTakeOver) {
+            continuation.addEndedHistories(stored.state().group().orElseThrow().getContinuationsList().stream()
+                    .map(Continuation::getStorageId)
+                    .reduce(0L, (earlier, later) -> later));
+        }
         stored.state().raise(versionAfter(stored));
         CompletableFuture<Void> written = new CompletableFuture<>();
         node.resources()

@@ -72,7 +72,7 @@ public record RecoveryPlan(
                 .toList();
     }
 
-    private static RecoveryPlan of(String group, List<SurvivingCopy> copies) {
+    static RecoveryPlan of(String group, List<SurvivingCopy> copies) {
         List<SurvivingCopy> intact =
                 copies.stream().filter(copy -> copy.problem() == null).toList();
         List<SurvivingCopy> current = intact.stream()
@@ -133,7 +133,7 @@ public record RecoveryPlan(
         return new RecoveryPlan(chosen.group(), chosen.node(), log.index(), log.missing(), others, null);
     }
 
-    private static RecoveryPlan refused(String group, String reason) {
+    static RecoveryPlan refused(String group, String reason) {
         return new RecoveryPlan(group, null, null, 0, List.of(), reason);
     }
 

@@ -83,7 +83,7 @@ public final class NettyOptions {
      * @throws IllegalArgumentException if the list is invalid, or if it has no address for {@code self}
      */
     public static Builder builder(PeerId self, String peers) {
-        return builder(self, Addresses.parsePeers(peers));
+        return builder(self, Addresses.parsePeers(peers, self));
     }
 
     /**

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.replica;
 
 import io.consenso.runtime.internal.bootstrap.Bootstrap;
+import io.consenso.runtime.internal.bootstrap.HistoryFence;
 import io.consenso.runtime.internal.bootstrap.RemovalNotices;
 import io.consenso.runtime.internal.clock.ClockRounds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
@@ -86,6 +87,7 @@ final class Features {
     private final ApplyLane apply;
     private final IntactSnapshots store;
     private final StateCheck check;
+    private final HistoryFence fence;
     private Optional<Archiver> archiver = Optional.empty();
 
     /** Restores the newest snapshot between the two lists: the parts of the state take part, and tasks start from it. */
@@ -149,6 +151,7 @@ final class Features {
             restoredLog = new RestoredLog(
                     loop, loop.log(), current, snapshots.demand(), effects.feed(), outcomes.seals(), guard);
             bootstrap = new Bootstrap(loop, loop.log(), current, loop.executor(), restoredLog::isPending);
+            fence = new HistoryFence(loop, loop.log(), bootstrap);
             clientNotices = new ClientNotices(loop);
             repairs = new Repairs<>(loop, loop.log(), current, apply, snapshots);
             boolean isFounding = loop.log().tail().lastIndex() == 0;
@@ -158,7 +161,8 @@ final class Features {
                     loop, stored, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
             Pacing pacing = new Pacing(loop, loop.log(), loop.router(), members::isRequested);
             tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
-            archiver = Archiver.of(loop, stored, apply, snapshots, digests, clocks.clock(), migrations::inEffect);
+            archiver =
+                    Archiver.of(loop, stored, apply, snapshots, digests, clocks.clock(), migrations::inEffect, fence);
             loop.register(Stream.concat(tasks(versions, oldest, pacing).stream(), archiver.stream())
                     .toList());
             check.repeatDisputed();
@@ -176,6 +180,7 @@ final class Features {
         versions.prepareWith(convergence::prepare);
         return List.of(
                 restoredLog,
+                fence,
                 bootstrap,
                 new RemovalNotices(loop, current),
                 new CongestionWatch(loop, current),

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.partitions.internal.node;
 
+import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
@@ -86,6 +87,9 @@ final class ListReader {
     private static SortedMap<String, String> checked(Map<PeerId, String> read) {
         if (read.isEmpty() || read.size() > NODES_MAX) {
             throw new IllegalArgumentException("there are " + read.size() + ", but 1 to " + NODES_MAX + " are allowed");
+        }
+        if (read.values().stream().anyMatch(Addresses::isStandby)) {
+            throw new IllegalArgumentException("partitions cannot have stand-bys; use an archive for a second site");
         }
         SortedMap<String, String> members = new TreeMap<>();
         read.forEach((peer, address) -> members.put(peer.value(), address.strip()));

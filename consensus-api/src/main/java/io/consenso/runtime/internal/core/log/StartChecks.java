@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.log;
 
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.SupportedVersion;
+import io.consenso.runtime.proto.Continuation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,12 +24,24 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
                 + " group instead, stop all members of the other one and run consenso recover on " + self;
     }
 
+    /** Returns why a replica does not serve after a take-over, and what the operator can do. */
+    public static String endedHistory(PeerId self, Continuation takeOver) {
+        return "a take-over has ended the history of " + self + ": the group was "
+                + ForeignText.line(GroupSetup.describe(takeOver)) + ". This replica keeps its data, but serves no more."
+                + " To list the commands that the group may lack, run consenso log --data DIR --since "
+                + (takeOver.getLastIndex() + 1)
+                + ". To make it a stand-by, move the data aside with consenso remove-group";
+    }
+
     /**
-     * Throws {@link IllegalArgumentException} if the data is of other voters or settings, of a newer version, or of a
-     * second group.
+     * Throws {@link IllegalArgumentException} if the data is of other voters or settings, of a newer version, of a
+     * second group, or of a history that has ended.
      */
     public void requireSettings() {
-        if (state.rival().isPresent()) {
+        if (state.endedBy().isPresent()) {
+            throw new IllegalArgumentException(
+                    endedHistory(context.self(), state.endedBy().orElseThrow()));
+        } else if (state.rival().isPresent()) {
             throw new IllegalArgumentException(
                     secondGroup(context.self(), state.rival().orElseThrow()));
         }

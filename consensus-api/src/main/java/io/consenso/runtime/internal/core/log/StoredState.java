@@ -39,6 +39,7 @@ public final class StoredState {
     private final WriteCounts counts;
     private final PeerStorages peers;
     private final boolean isRestored;
+    private final List<Long> endingHistories;
     private Optional<Continuation> restore = Optional.empty();
     private long groupId;
     private volatile long storageId;
@@ -54,6 +55,7 @@ public final class StoredState {
     private volatile List<OverruledReply> overruled;
     private long copiedAt;
     private String rival;
+    private Optional<Continuation> endedBy;
     private MemberKind kind;
     private Version version;
     private boolean changed;
@@ -93,6 +95,8 @@ public final class StoredState {
             overruled = state.getOverruledList();
             copiedAt = state.getCopiedAt();
             rival = state.getRival();
+            endedBy = state.hasEndedBy() ? Optional.of(state.getEndedBy()) : Optional.empty();
+            endingHistories = state.getEndingHistoriesList();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }
@@ -240,6 +244,18 @@ public final class StoredState {
         changed = true;
     }
 
+    /** Returns the take-over that has ended the history of this replica, if it has learned of one. */
+    Optional<Continuation> endedBy() {
+        return endedBy;
+    }
+
+    /** Stored with the next write. */
+    public void setEndedBy(Continuation takeOver) {
+        endedBy = Optional.of(takeOver);
+        rival = takeOver.getReplica();
+        changed = true;
+    }
+
     void setKind(MemberKind started) {
         kind = started;
     }
@@ -292,6 +308,7 @@ public final class StoredState {
                     .setAuthor("a restore")
                     .setTimeMillis(context.host().wallMillis())
                     .setOfBackup(true)
+                    .addAllEndedHistories(endingHistories)
                     .build());
         }
     }
@@ -370,6 +387,7 @@ public final class StoredState {
         opponents = List.of();
         copiedAt = 0;
         rival = "";
+        endedBy = Optional.empty();
         group = group.map(
                 config -> config.toBuilder().addContinuations(continuation).build());
         changed = true;
@@ -441,6 +459,7 @@ public final class StoredState {
         state.addAllOverruled(overruled);
         state.setCopiedAt(copiedAt);
         state.setRival(rival);
+        endedBy.ifPresent(state::setEndedBy);
         counts.writeTo(state);
         state.setGroupId(groupId);
         state.setWitness(kind == MemberKind.WITNESS);
@@ -449,6 +468,7 @@ public final class StoredState {
         }
         state.setStorageId(storageId);
         state.setRestored(isRestored());
+        state.addAllEndingHistories(isRestored() ? endingHistories : List.of());
         group.ifPresent(state::setGroup);
         founding.ifPresent(state::setFounding);
         return state.build().toByteArray();

@@ -10,6 +10,7 @@ import io.consenso.engine.Ready;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.bootstrap.HistoryFence;
 import io.consenso.runtime.internal.clock.GroupClock;
 import io.consenso.runtime.internal.core.apply.StateAccess;
 import io.consenso.runtime.internal.core.log.StoredState;
@@ -61,6 +62,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private final SnapshotTimes times;
     private final Job logJob;
     private final Job snapshotJob;
+    private final TakeOverRecords takeOvers;
     private final long batchBytes;
     private volatile long floorAtStart;
     private volatile @Nullable Copiers copiers;
@@ -92,7 +94,8 @@ public final class Archiver extends LoopTask implements MetricSource {
             Snapshots snapshots,
             DigestComparison digests,
             GroupClock clock,
-            Supplier<Version> inEffect) {
+            Supplier<Version> inEffect,
+            HistoryFence fence) {
         super(loop);
         this.apply = apply;
         this.stored = stored;
@@ -113,6 +116,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         shared = context.node().archives().acquire(context.options());
         logJob = new Job(this, host, shared.logs, Duration.ofSeconds(4), this::failed);
         snapshotJob = new Job(this, host, shared.snapshots, Duration.ofSeconds(16), this::failed);
+        takeOvers = new TakeOverRecords(this, loop, stored, fence, shared);
     }
 
     /** Returns empty for a witness, and if the options have no archive. The result must be closed. */
@@ -123,12 +127,13 @@ public final class Archiver extends LoopTask implements MetricSource {
             Snapshots snapshots,
             DigestComparison digests,
             GroupClock clock,
-            Supplier<Version> inEffect) {
+            Supplier<Version> inEffect,
+            HistoryFence fence) {
         ReplicaOptions options = loop.context().options();
         boolean isWanted =
                 options.archive().isPresent() || options.archiveStore().isPresent();
         return isWanted && loop.setup().kind().hasState()
-                ? Optional.of(new Archiver(loop, stored, apply, snapshots, digests, clock, inEffect))
+                ? Optional.of(new Archiver(loop, stored, apply, snapshots, digests, clock, inEffect, fence))
                 : Optional.empty();
     }
 
@@ -139,7 +144,8 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     @Override
     protected long wakeAt(long nowNanos) {
-        return copiers == null ? NEVER : Math.min(roundAt(), snapshotJob.beginsAt(snapshotAtNanos));
+        long copyAt = copiers == null ? NEVER : Math.min(roundAt(), snapshotJob.beginsAt(snapshotAtNanos));
+        return Math.min(copyAt, takeOvers.dueAt(nowNanos));
     }
 
     private long roundAt() {
@@ -166,6 +172,7 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
+        takeOvers.proceed(nowNanos);
         // Not the applied index: a fetched snapshot moves that past entries that were never committed.
         schedule.observe(loop.isLeader(), progress.commitIndex(), nowNanos);
         DivergenceGuard guard = digests.outcomes().guard();
@@ -342,6 +349,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         return logJob.failure()
                 .map(cause -> "cannot archive the log (" + cause)
                 .or(() -> snapshotJob.failure().map(cause -> "cannot archive a snapshot (" + cause))
+                .or(() -> takeOvers.failure().map(cause -> "cannot check the archive for a take-over (" + cause))
                 .map(text -> text + "). Check the location, the permissions and the space of the archive");
     }
 

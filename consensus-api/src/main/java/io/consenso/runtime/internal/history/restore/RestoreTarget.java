@@ -46,7 +46,10 @@ public record RestoreTarget(Storage storage, String group, PeerId self) {
     /** Returns whether this point is restored already, and no replica has written since. */
     public boolean has(RestorePoint point) throws IOException {
         Log log = storage.log(group);
-        return log.hardState().equals(Optional.of(completed(point)))
+        RuntimeState state =
+                RuntimeState.parseFrom(log.hardState().orElse(Bytes.EMPTY).toArray());
+        return state.getRestored()
+                && marker(state.toBuilder().clearEndingHistories()).equals(completed(point))
                 && point.mayStartAt(log.floor().index());
     }
 

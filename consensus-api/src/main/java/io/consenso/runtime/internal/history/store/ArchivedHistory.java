@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.history.store;
 
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
+import io.consenso.runtime.proto.Continuation;
 import io.consenso.spi.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 /** Reads one history of an archive, even while it is written. It needs no other history. Not thread-safe. */
 public final class ArchivedHistory implements RecordedHistory {
     static final String HEARTBEAT = "heartbeat";
+    private static final String ENDED = "ended";
 
     final String name;
     final Folder registry;
@@ -182,6 +184,18 @@ public final class ArchivedHistory implements RecordedHistory {
 
     Optional<Registration> registration() throws IOException {
         return ifIntact(registry, name, Registration::read);
+    }
+
+    /** Returns the take-over that has ended this history, if the archive knows of one. */
+    public Optional<Continuation> endedBy() throws IOException {
+        return ifIntact(folder, ENDED, Continuation::parseFrom);
+    }
+
+    /** Records that a take-over has ended this history, unless an earlier one is recorded. */
+    public void endBy(Continuation takeOver) throws IOException {
+        if (endedBy().isEmpty()) {
+            folder.put(ENDED, takeOver::writeTo);
+        }
     }
 
     /** Damage to an object without data must not prevent a restore. {@link Verification} reports it. */

@@ -1,0 +1,155 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.bootstrap;
+
+import io.consenso.GroupIdentity;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.core.Holds;
+import io.consenso.runtime.internal.core.log.ReplicaLog;
+import io.consenso.runtime.internal.core.log.StartChecks;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.Continuation;
+import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.Introduction;
+import io.consenso.spi.Frame;
+import io.consenso.spi.MalformedFrameException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Stops a replica for good when a take-over has ended its history. Loop lane only.
+ *
+ * <p>The members of the new history have the take-over in their configuration, so each of their hellos shows it. They
+ * also record it in the archive. Only a learner can take over while the voters have a majority. So a leader asks each learner
+ * that it has not heard since their connection began. That is needed even if the group sleeps and sends no heartbeats.
+ *
+ * <p>After its start, a member serves only when the learners and the archive have answered, or after three seconds. If
+ * it waited longer, the loss of the second site would stop the first.
+ */
+public final class HistoryFence extends LoopTask {
+    /** How often a replica asks whether its history has ended. */
+    public static final long INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private static final long START_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+    private static final long START_INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final ReplicaLog log;
+    private final JoinHandshake handshake;
+    private final List<Holds.Hold> holds;
+    private final long servesAtNanos;
+    private boolean awaitsArchive;
+    private boolean isHolding;
+    private long askAtNanos = Long.MIN_VALUE;
+
+    public HistoryFence(TaskContext loop, ReplicaLog log, Bootstrap bootstrap) {
+        super(loop);
+        this.log = log;
+        handshake = bootstrap.formation().joinHandshake();
+        holds = Stream.of(Holds.Scope.PROPOSALS, Holds.Scope.READ_INDEX, Holds.Scope.LEASE_READS)
+                .map(scope -> loop.holds().create("the check for a take-over", scope))
+                .toList();
+        servesAtNanos = log.stored().isMember() ? loop.context().host().nanoTime() + START_NANOS_MAX : Long.MIN_VALUE;
+    }
+
+    /** Makes the start wait for {@link #onArchiveAsked}. Starting thread. */
+    public void expectArchive() {
+        awaitsArchive = true;
+    }
+
+    /** Takes the take-over that the archive has for this history. It is empty also if the archive has failed. */
+    public void onArchiveAsked(Optional<Continuation> takeOver) {
+        takeOver.ifPresent(this::end);
+        awaitsArchive = false;
+        activate();
+    }
+
+    /** A learner in a later history has another storage id, so its frames do not count as heard. */
+    private List<PeerId> unheardLearners() {
+        Membership members = loop.progress().membership();
+        return members.learners().isEmpty()
+                ? List.of()
+                : members.learners().stream()
+                        .filter(peer -> !peer.equals(loop.context().self()))
+                        .filter(peer -> loop.peers().of(peer).versionSince(0).isEmpty())
+                        .toList();
+    }
+
+    private boolean asks() {
+        return (isHolding || loop.isLeader()) && !unheardLearners().isEmpty();
+    }
+
+    @Override
+    protected State state() {
+        return isHolding || asks() ? State.WATCHING : State.IDLE;
+    }
+
+    @Override
+    protected long wakeAt(long nowNanos) {
+        return Math.min(isHolding ? servesAtNanos : NEVER, asks() ? askAtNanos : NEVER);
+    }
+
+    @Override
+    protected void onMembers(Membership members) {
+        if (!members.learners().isEmpty()) {
+            announce();
+        }
+    }
+
+    @Override
+    protected void beforeProposals(long nowNanos) {
+        isHolding =
+                nowNanos < servesAtNanos && (awaitsArchive || !unheardLearners().isEmpty());
+        for (Holds.Hold hold : holds) {
+            hold.set(isHolding);
+        }
+    }
+
+    @Override
+    protected void afterPoll(Progress progress, long nowNanos) {
+        if (nowNanos >= askAtNanos && asks()) {
+            askAtNanos = nowNanos + (isHolding ? START_INTERVAL_NANOS : INTERVAL_NANOS);
+            unheardLearners().forEach(peer -> handshake.sendHello(peer, Envelope.ANY_STORAGE));
+        }
+    }
+
+    @Override
+    protected boolean handles(Envelope.Kind kind) {
+        return kind == Envelope.Kind.HELLO || kind == Envelope.Kind.CONFIG_MISMATCH;
+    }
+
+    @Override
+    protected void receive(PeerId from, Envelope envelope, long nowNanos) throws MalformedFrameException {
+        Introduction other = Hello.parse(from, envelope).header();
+        GroupIdentity own = loop.context().identity().get().orElse(null);
+        if (own != null && own.groupId() != 0 && own.groupId() == other.getGroupId()) {
+            other.getGroup().getContinuationsList().stream()
+                    .filter(made -> made.getEndedHistoriesList().contains(own.historyId()))
+                    .findFirst()
+                    .ifPresent(this::end);
+        }
+    }
+
+    /** Tells the other members, which may reach neither the new history nor the archive. Then halts by throwing. */
+    private void end(Continuation takeOver) {
+        log.stored().setEndedBy(takeOver);
+        // If this write fails, the replica asks again after its restart.
+        log.writeHardState();
+        Frame notice = Frame.of(Headers.encode(Introduction.newBuilder()
+                .setGroupId(loop.context().identity().groupId())
+                .setGroup(GroupConfig.newBuilder().addContinuations(takeOver))
+                .build()));
+        for (PeerId peer : loop.progress().membership().members().keySet()) {
+            if (!peer.equals(loop.context().self())) {
+                loop.frames().sendToAnyStorage(peer, Envelope.Kind.CONFIG_MISMATCH, notice);
+            }
+        }
+        throw new IllegalStateException(StartChecks.endedHistory(loop.context().self(), takeOver));
+    }
+}

@@ -1,0 +1,106 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.history.archive;
+
+import io.consenso.GroupIdentity;
+import io.consenso.runtime.internal.bootstrap.HistoryFence;
+import io.consenso.runtime.internal.core.log.StoredState;
+import io.consenso.runtime.internal.core.loop.LoopTask;
+import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.history.store.Archive;
+import io.consenso.runtime.internal.history.store.ArchivedHistory;
+import io.consenso.runtime.internal.node.SharedArchives;
+import io.consenso.runtime.proto.Continuation;
+import io.consenso.runtime.proto.GroupConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Records in the archive which histories this one has ended, and asks for the {@link HistoryFence} whether this one has
+ * ended itself. Loop lane only, unless a method says otherwise.
+ *
+ * <p>Each request costs money. So a member asks at its start, and then in each interval in which it has committed entries.
+ * While the group is idle, only the leader asks, once a minute.
+ */
+final class TakeOverRecords {
+    private static final long IDLE_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final TaskContext loop;
+    private final StoredState stored;
+    private final HistoryFence fence;
+    private final Archive archive;
+    private final Job job;
+    private boolean hasAsked;
+    private boolean hasRecorded;
+    private long askedAtNanos;
+    private long askedAtIndex;
+
+    TakeOverRecords(
+            LoopTask task, TaskContext loop, StoredState stored, HistoryFence fence, SharedArchives.Shared shared) {
+        this.loop = loop;
+        this.stored = stored;
+        this.fence = fence;
+        archive = new Archive(shared.store);
+        job = new Job(
+                task,
+                loop.context().node().host(),
+                shared.logs,
+                Duration.ofNanos(HistoryFence.INTERVAL_NANOS),
+                () -> fence.onArchiveAsked(Optional.empty()));
+        if (identity().isPresent()) {
+            fence.expectArchive();
+        }
+    }
+
+    private Optional<GroupIdentity> identity() {
+        return loop.context().identity().get().filter(known -> known.groupId() != 0);
+    }
+
+    long dueAt(long nowNanos) {
+        if (!hasAsked) {
+            return identity().isPresent() ? job.beginsAt(nowNanos) : LoopTask.NEVER;
+        } else if (loop.progress().commitIndex() > askedAtIndex) {
+            return job.beginsAt(askedAtNanos + HistoryFence.INTERVAL_NANOS);
+        }
+        return job.beginsAt(loop.isLeader() ? askedAtNanos + IDLE_INTERVAL_NANOS : LoopTask.NEVER);
+    }
+
+    void proceed(long nowNanos) {
+        if (nowNanos < dueAt(nowNanos)) {
+            return;
+        }
+        hasAsked = true;
+        askedAtNanos = nowNanos;
+        askedAtIndex = loop.progress().commitIndex();
+        GroupIdentity own = identity().orElseThrow();
+        List<Continuation> unrecorded = hasRecorded
+                ? List.of()
+                : stored.group().map(GroupConfig::getContinuationsList).orElse(List.of());
+        job.run(() -> recordAndAsk(own, unrecorded), takeOver -> {
+            hasRecorded = true;
+            fence.onArchiveAsked(takeOver);
+        });
+    }
+
+    /** Runs on a worker of the archive. */
+    private Optional<Continuation> recordAndAsk(GroupIdentity own, List<Continuation> made) throws IOException {
+        Optional<Continuation> takeOver = history(own).endedBy();
+        for (Continuation each : takeOver.isEmpty() ? made : List.<Continuation>of()) {
+            for (long historyId : each.getEndedHistoriesList()) {
+                history(new GroupIdentity(own.groupId(), historyId)).endBy(each);
+            }
+        }
+        return takeOver;
+    }
+
+    private ArchivedHistory history(GroupIdentity identity) {
+        return archive.history(loop.context().group(), identity);
+    }
+
+    /** Returns why the requests keep failing. Any thread. */
+    Optional<String> failure() {
+        return job.failure();
+    }
+}

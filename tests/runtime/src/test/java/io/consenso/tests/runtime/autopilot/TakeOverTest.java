@@ -1,0 +1,147 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.autopilot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.tests.fixtures.MemoryArchiveStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the members of the first site learn that the second one has taken over. */
+class TakeOverTest extends SitesTest {
+    private void cutSites() {
+        simulation.network().partition(FIRST);
+    }
+
+    private void assertFirstSiteHasEnded() {
+        for (PeerId peer : FIRST) {
+            assertThat(cluster.isHalted(peer)).as(peer.value()).isTrue();
+            assertThat(cluster.halted().get(peer))
+                    .hasStackTraceContaining("a take-over has ended the history of " + peer)
+                    .hasStackTraceContaining("by order of alice");
+        }
+    }
+
+    private void assertFirstSiteServesNothingAfterItsStart() {
+        boot(1, 2, 3);
+        List<CompletableFuture<Bytes>> early = FIRST.stream()
+                .filter(peer -> !cluster.isHalted(peer))
+                .flatMap(peer -> List.of(send(peer, "spent twice"), ask(peer)).stream())
+                .toList();
+        run(15_000);
+        assertThat(early).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertFirstSiteHasEnded();
+    }
+
+    @Test
+    void theFirstSiteReturnsLearnsFromAPeerAndBecomesTheStandby() {
+        formSites();
+        FIRST.forEach(cluster::crash);
+        continueInSecondSite(true);
+        propose(n(5), "second");
+        assertFirstSiteServesNothingAfterItsStart();
+
+        cutSites();
+        FIRST.forEach(cluster::crash);
+        assertFirstSiteServesNothingAfterItsStart();
+        assertThat(log(n(1)).lastIndex()).as("the data stays").isPositive();
+
+        simulation.network().heal();
+        want(Set.copyOf(cluster.peers()), SECOND, FIRST);
+        wipe(1, 2, 3);
+        awaitRoles(SECOND, FIRST);
+        assertThat(texts(n(1))).containsExactly("first", "second");
+    }
+
+    @Test
+    void aSiteThatWasOnlyCutOffServesUntilOneMemberLearnsAndTellsTheOthers() {
+        formSites();
+        cutSites();
+        continueInSecondSite(true);
+        propose(n(1), "cannot know");
+
+        PeerId leader = cluster.status(n(1)).leader().orElseThrow();
+        simulation.network().healOneWay(leader, n(4));
+        simulation.network().healOneWay(n(4), leader);
+        run(10_500);
+        assertFirstSiteHasEnded();
+        assertThat(texts(n(4))).containsExactly("first");
+    }
+
+    @Test
+    void aSleepingGroupAsksToo() {
+        options.sleepAfter(Duration.ofSeconds(2));
+        formSites();
+        run(10_000);
+        cutSites();
+        // As a real transport does after its idle timeout.
+        FIRST.forEach(one -> SECOND.forEach(other -> simulation.network().reset(one, other)));
+        continueInSecondSite(true);
+        run(60_000);
+        simulation.network().heal();
+        run(10_500);
+        assertFirstSiteHasEnded();
+    }
+
+    @Test
+    void aSiteThatIsCutOffLearnsFromTheArchiveWhileItServes() {
+        options.archive(new MemoryArchiveStore());
+        formSites();
+        cutSites();
+        continueInSecondSite(true);
+        for (int second = 0; second < 11 && !cluster.isHalted(n(1)); second++) {
+            var unused = send(n(1), "c" + second);
+            run(1_000);
+        }
+        assertFirstSiteHasEnded();
+    }
+
+    @Test
+    void anIdleSiteLearnsFromTheArchiveWithinAMinute() {
+        options.archive(new MemoryArchiveStore());
+        formSites();
+        cutSites();
+        run(30_000);
+        continueInSecondSite(true);
+        run(61_000);
+        assertFirstSiteHasEnded();
+    }
+
+    @Test
+    void aSiteThatIsCutOffAsksTheArchiveBeforeItServes() {
+        options.archive(new MemoryArchiveStore());
+        formSites();
+        FIRST.forEach(cluster::crash);
+        cutSites();
+        continueInSecondSite(true);
+        assertFirstSiteServesNothingAfterItsStart();
+    }
+
+    @Test
+    void aSiteThatReachesNobodyServesSoonAfterItsStart() {
+        formSites();
+        cluster.peers().forEach(cluster::crash);
+        boot(1, 2, 3);
+        long began = simulation.now();
+        propose(n(1), "alone");
+        assertThat(Duration.ofNanos(simulation.now() - began)).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(4));
+    }
+
+    @Test
+    void aRecoveryThatIsNoTakeOverStopsNobody() {
+        options.archive(new MemoryArchiveStore());
+        formSites();
+        FIRST.forEach(cluster::crash);
+        continueInSecondSite(false);
+        boot(1, 2, 3);
+        simulation.run(LONG.multipliedBy(2));
+        propose(n(1), "goes on");
+        assertThat(cluster.halted()).isEmpty();
+    }
+}
