@@ -52,7 +52,8 @@ record RecoverySteps(Path data, Network network, Progress progress) {
                     : Optional.of(GroupRemoval.moveAside(data, outdated, progress::step));
         } catch (IOException e) {
             throw new IOException(
-                    e.getMessage() + ". The recovery is incomplete. Repeat it on all nodes before you start any", e);
+                    e.getMessage() + ". The change is incomplete. Repeat the command on all nodes before you start any",
+                    e);
         }
     }
 
@@ -62,7 +63,7 @@ record RecoverySteps(Path data, Network network, Progress progress) {
         try (Storage storage = RocksStorage.at(data, options).open(self);
                 Node node = Node.start(network.bind(self, cluster), same -> storage)) {
             for (String group : groups) {
-                progress.step("recovering group " + group);
+                progress.step("beginning a new history of group " + group);
                 continuing.with(SurvivingCopy.survivor(node, new StoredGroup(storage, group)));
             }
         }

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,12 +81,18 @@ final class TakeOverCommand extends DirectoryCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (peers.stream().flatMap(list -> Stream.of(list.split(",", -1))).anyMatch(Addresses::isStandby)) {
+            throw new IllegalArgumentException("--peers takes only the surviving nodes, without /standby");
+        }
         Map<PeerId, InetSocketAddress> addresses = Addresses.parsePeers(String.join("\n", peers));
         RecoverySteps.Network bound = (self, cluster) -> network.bind(NettyOptions.builder(self, addresses), cluster);
         List<String> lines = new ArrayList<>();
         Result result;
         try (Progress progress = new Progress("opening " + data);
-                ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
+                ReadOnlyStorage storage = open()) {
+            if (!addresses.containsKey(storage.self())) {
+                throw new IllegalArgumentException("--peers must name this node, " + storage.self());
+            }
             List<RecoveryPlan> plans = plan(storage, bound, addresses.keySet(), progress, lines);
             // The groups of an application may depend on each other, so they move together.
             boolean acts = yes && plans.stream().allMatch(plan -> plan.refusal() == null);
@@ -98,6 +105,17 @@ final class TakeOverCommand extends DirectoryCommand {
         return show(result, lines);
     }
 
+    private ReadOnlyStorage open() throws IOException {
+        try {
+            return ReadOnlyStorage.open(data);
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + " (If this node has lost its data, leave it out of --peers, and start it empty"
+                            + " after the take-over.)",
+                    e);
+        }
+    }
+
     /** Agrees on the plans with the other nodes, and adds what only this one knows to the lines. Closes the storage. */
     private List<RecoveryPlan> plan(
             ReadOnlyStorage storage,
@@ -107,7 +125,8 @@ final class TakeOverCommand extends DirectoryCommand {
             List<String> lines)
             throws IOException, InterruptedException {
         List<String> groups = groupsIn(storage);
-        try (Node node = Node.start(bound.bind(storage.self(), storage.cluster()), self -> storage)) {
+        try (ArchiveStore store = archive == null ? null : ArchiveStore.open(archive);
+                Node node = Node.start(bound.bind(storage.self(), storage.cluster()), self -> storage)) {
             List<SurvivingCopy> own = new ArrayList<>();
             for (String name : groups) {
                 progress.step("verifying group " + name);
@@ -128,9 +147,8 @@ final class TakeOverCommand extends DirectoryCommand {
                     + (archive == null ? "" : " --archive") + (yes ? " --yes" : "");
             List<SurvivingCopy> all = new CopyExchange(node.transport(), "take-over", others, options)
                     .exchange(own, wait, progress::step);
-            try (ArchiveStore store = archive == null ? null : ArchiveStore.open(archive)) {
-                return TakeOverPlan.ofAll(all, Optional.ofNullable(store).map(Archive::new));
-            }
+            lines.addAll(TakeOverPlan.describeLost(all, survivors));
+            return TakeOverPlan.ofAll(all, Optional.ofNullable(store).map(Archive::new));
         }
     }
 
@@ -153,8 +171,11 @@ final class TakeOverCommand extends DirectoryCommand {
         Map<PeerId, String> lost = new TreeMap<>();
         own.forEach(copy -> copy.members().forEach((id, address) -> lost.put(PeerId.of(id), address)));
         lost.keySet().removeAll(survivors);
-        lost.values().removeIf(String::isEmpty);
         if (!force) {
+            if (lost.containsValue("")) {
+                throw new IllegalStateException("the group has not stored the addresses of all of " + lost.keySet()
+                        + ". Nothing has changed here. Make sure that these nodes do not run, and use --force");
+            }
             progress.step("trying to reach " + lost.keySet());
             lost.forEach(transport::connect);
             Map<PeerId, String> answering = transport.probe(lost.keySet(), PROBE_TIMEOUT);
@@ -167,8 +188,7 @@ final class TakeOverCommand extends DirectoryCommand {
     }
 
     private int show(Result result, List<String> lines) {
-        result.groups()
-                .forEach(plan -> lines.add(plan.line().orElse(plan.group() + " has its majority, and stays as it is")));
+        result.groups().forEach(plan -> lines.add(TakeOverPlan.describe(plan)));
         boolean isRefused = result.groups().stream().anyMatch(plan -> plan.refusal() != null);
         if (result.movedTo() != null) {
             lines.add("The outdated copies of this node are in " + result.movedTo() + ".");
@@ -176,7 +196,8 @@ final class TakeOverCommand extends DirectoryCommand {
         if (result.done()) {
             lines.add(
                     "Done. When all these nodes have printed this, start them with only themselves as wanted members.");
-        } else if (isRefused) {
+        } else if (isRefused
+                || result.groups().stream().allMatch(plan -> plan.line().isEmpty())) {
             lines.add("Nothing has changed.");
         } else {
             lines.add("Nothing has changed. A take-over stops the other members for good, as soon as they learn of it."

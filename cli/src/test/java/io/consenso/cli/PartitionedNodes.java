@@ -67,7 +67,7 @@ final class PartitionedNodes implements AutoCloseable {
     private record Running(Node node, Partitions partitions) {}
 
     /** Keeps all commands, each on a line. */
-    private static final class Lines implements StateMachine {
+    static final class Lines implements StateMachine {
         private String lines = "";
 
         @Override

@@ -3,14 +3,18 @@
 package io.consenso.cli.internal;
 
 import io.consenso.GroupIdentity;
+import io.consenso.PeerId;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Plans a take-over. It is a recovery of each group, unless the archive has more than the most recent copy. */
@@ -26,13 +30,55 @@ public final class TakeOverPlan {
                 copies.stream().collect(Collectors.groupingBy(SurvivingCopy::group, TreeMap::new, Collectors.toList()));
         List<RecoveryPlan> plans = new ArrayList<>();
         for (Map.Entry<String, List<SurvivingCopy>> group : byGroup.entrySet()) {
-            RecoveryPlan plan = RecoveryPlan.of(group.getKey(), group.getValue());
+            RecoveryPlan plan = of(group.getKey(), group.getValue());
             Optional<SurvivingCopy> chosen = group.getValue().stream()
                     .filter(copy -> copy.node().equals(plan.recoveredOn()))
                     .findFirst();
             plans.add(chosen.isPresent() && archive.isPresent() ? checked(plan, chosen.get(), archive.get()) : plan);
         }
         return plans;
+    }
+
+    /** A recovery advises to start the nodes for a repair, but stand-bys cannot repair a copy without a leader. */
+    private static RecoveryPlan of(String group, List<SurvivingCopy> copies) {
+        RecoveryPlan plan = RecoveryPlan.of(group, copies);
+        return copies.stream()
+                .filter(copy -> plan.refusal() != null && copy.problem() != null)
+                .min(Comparator.comparing(SurvivingCopy::node))
+                .map(copy -> RecoveryPlan.refused(
+                        group,
+                        "the copy on " + copy.node() + " may be the most recent, but cannot be used: " + copy.problem()
+                                + ". Give it up with 'consenso remove-group', and repeat the command"))
+                .orElse(plan);
+    }
+
+    /** Returns a line for the operator. */
+    public static String describe(RecoveryPlan plan) {
+        if (plan.refusal() != null) {
+            return plan.group() + " cannot be taken over: " + plan.refusal();
+        } else if (plan.recoveredOn() == null && !plan.movedAsideOn().isEmpty()) {
+            return plan.group() + " already has a new history; its copies on " + plan.movedAsideOn()
+                    + " are moved aside";
+        }
+        return plan.line().orElse(plan.group() + " needs no take-over, and stays as it is");
+    }
+
+    /** Returns lines about the members that take no part, so that the operator notices a forgotten stand-by. */
+    public static List<String> describeLost(List<SurvivingCopy> copies, Set<PeerId> survivors) {
+        Set<String> lost = new TreeSet<>();
+        copies.forEach(copy -> lost.addAll(copy.members().keySet()));
+        survivors.forEach(peer -> lost.remove(peer.value()));
+        Set<String> learners = new TreeSet<>(lost);
+        copies.forEach(copy -> copy.quorums().forEach(voters -> voters.forEach(learners::remove)));
+        List<String> lines = new ArrayList<>();
+        if (!lost.isEmpty()) {
+            lines.add(lost + " count as lost.");
+        }
+        if (!learners.isEmpty()) {
+            lines.add(learners + " have no vote and are not among --peers. They may have more recent copies."
+                    + " After a take-over, they can only join without their data.");
+        }
+        return lines;
     }
 
     private static RecoveryPlan checked(RecoveryPlan plan, SurvivingCopy chosen, Archive archive) throws IOException {
