@@ -14,6 +14,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressesTest {
     @ParameterizedTest
+    @ValueSource(strings = {"/standby", "/STANDBY", "/Stand-By", " / standby "})
+    void onlyWantedMembersCanBeStandbys(String suffix) {
+        String address = "[::1]:7000" + suffix;
+
+        assertThat(Addresses.isStandby(address)).isTrue();
+        assertThat(Addresses.withoutRole(address)).isEqualTo("[::1]:7000");
+        assertThat(Addresses.asStandby(address)).isEqualTo("[::1]:7000/standby");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Addresses.parsePeers("d=" + address.replace(" ", "")))
+                .withMessageContaining("only the wanted members");
+    }
+
+    @Test
+    void aTransportGetsNoStandbyButItself() {
+        String list = "d=four:4/standby # far away\na=standby:1, e=[::1]:5/standby";
+
+        assertThat(Addresses.parsePeers(list, PeerId.of("a"))).containsOnlyKeys(PeerId.of("a"));
+        assertThat(Addresses.parsePeers(list, PeerId.of("e")))
+                .containsExactly(
+                        entry(PeerId.of("a"), createUnresolved("standby", 1)),
+                        entry(PeerId.of("e"), createUnresolved("::1", 5)));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             10.0.0.1:7000          | 10.0.0.1
             0.0.0.0:7000           | 0.0.0.0

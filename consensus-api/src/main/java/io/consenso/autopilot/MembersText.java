@@ -39,6 +39,7 @@ final class MembersText {
             String address = Addresses.format(parsed);
             members.put(id, Addresses.isStandby(item.next()) ? Addresses.asStandby(address) : address);
         });
+        Wanted.requireVoter(members);
         if (!warnings.isEmpty() && !text.equals(lastText)) {
             LOG.warn("the wanted members are only {}: {}", members.keySet(), warnings.get(0));
         }

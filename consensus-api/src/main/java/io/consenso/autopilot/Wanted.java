@@ -6,6 +6,7 @@ import io.consenso.Addresses;
 import io.consenso.PeerId;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,5 +50,11 @@ record Wanted(SortedMap<PeerId, String> members, Optional<String> failure, boole
 
     String address(PeerId peer) {
         return Addresses.withoutRole(Objects.requireNonNull(members.get(peer)));
+    }
+
+    static void requireVoter(Map<PeerId, String> members) {
+        if (members.values().stream().allMatch(Addresses::isStandby)) {
+            throw new IllegalArgumentException("all of them are stand-bys, but a group needs a voter");
+        }
     }
 }

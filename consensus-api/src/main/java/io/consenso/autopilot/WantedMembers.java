@@ -3,6 +3,7 @@
 package io.consenso.autopilot;
 
 import io.consenso.PeerId;
+import io.consenso.internal.advice.FixedList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -57,11 +58,12 @@ public interface WantedMembers {
     /**
      * Returns the members in a text such as {@code a=one:7000, b=two:7000, d=four:7000/standby}.
      *
-     * @throws IllegalArgumentException if the text is no such list, or if it breaks off at a comment that names a member
+     * @throws IllegalArgumentException if the text is no such list, if it has only stand-bys, or if it breaks off at a
+     *     comment that names a member
      */
     static WantedMembers of(String list) {
         Map<PeerId, String> members = new MembersText().parse(list);
-        return () -> members;
+        return (WantedMembers & FixedList) () -> members;
     }
 
     /**

@@ -215,9 +215,8 @@ final class WantedReader {
                 members.put(peer, Addresses.isStandby(address) ? Addresses.asStandby(address) : address.strip()));
         if (members.values().stream().map(Addresses::withoutRole).distinct().count() < members.size()) {
             throw new IllegalArgumentException("two of them have the same address: " + members);
-        } else if (members.values().stream().allMatch(Addresses::isStandby)) {
-            throw new IllegalArgumentException("all of them are stand-bys, but a group needs a voter");
         }
+        Wanted.requireVoter(members);
         return Collections.unmodifiableSortedMap(members);
     }
 

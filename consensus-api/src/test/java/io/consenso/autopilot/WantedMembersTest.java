@@ -17,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WantedMembersTest {
@@ -77,6 +78,38 @@ class WantedMembersTest {
         assertThatThrownBy(WantedMembers.file(file)::read)
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(file + ": ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a=one:7000,d=[::1]:7001/standby",
+                "d = [::1]:7001 / StandBy # the second site\r\na=one:7000 # not /standby\n",
+                "a=one:7000,\n#e=five:7000/standby\nd=[::1]:7001/STAND-BY,"
+            })
+    void readsStandbys(String text) throws IOException {
+        Map<PeerId, String> expected = Map.of(PeerId.of("a"), "one:7000", PeerId.of("d"), "[::1]:7001/standby");
+
+        assertThat(WantedMembers.parse(text).read()).isEqualTo(expected);
+        assertThat(WantedMembers.file(Files.writeString(directory.resolve("members"), text))
+                        .read())
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a=one:1, d=four:4/stanby           | four:4/stanby
+            a=one:1, d=four:4/standby/standby  | leave out the path
+            a=one:1, d=four/standby            | the port is missing
+            a=one:1, d=four:4 standby          | there is a space
+            a=one:1, a=four:4/standby          | named twice
+            a=one:1 # far: d=four:4/standby    | may be a member
+            d=four:4/standby, e=five:5/standby | a group needs a voter
+            """)
+    void refusesAMistakenStandby(String text, String message) {
+        assertThatThrownBy(() -> WantedMembers.of(text))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(message);
     }
 
     @Test

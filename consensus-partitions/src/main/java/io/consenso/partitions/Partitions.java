@@ -368,8 +368,8 @@ public final class Partitions implements PartitionCalls, AutoCloseable {
          * @param wanted names all nodes, at most 1,000
          * @throws IllegalStateException if a required setting is missing, if the node runs these partitions already, or if
          *     the factory returns no new object
-         * @throws IllegalArgumentException if the stored data has another number of partitions, or as {@link
-         *     Replica.Builder#start} does
+         * @throws IllegalArgumentException if the stored data has another number of partitions, if a {@linkplain
+         *     WantedMembers#of fixed list} has a stand-by, or as {@link Replica.Builder#start} does
          * @throws UnsupportedOperationException if the storage cannot list its groups
          * @throws IOException if the storage cannot be read, or if the factory throws it for all stored partitions
          */

@@ -84,13 +84,17 @@ final class ListReader {
         }
     }
 
+    static void requireNoStandby(Map<PeerId, String> members) {
+        if (members.values().stream().anyMatch(Addresses::isStandby)) {
+            throw new IllegalArgumentException("partitions cannot have stand-bys; use an archive for a second site");
+        }
+    }
+
     private static SortedMap<String, String> checked(Map<PeerId, String> read) {
         if (read.isEmpty() || read.size() > NODES_MAX) {
             throw new IllegalArgumentException("there are " + read.size() + ", but 1 to " + NODES_MAX + " are allowed");
         }
-        if (read.values().stream().anyMatch(Addresses::isStandby)) {
-            throw new IllegalArgumentException("partitions cannot have stand-bys; use an archive for a second site");
-        }
+        requireNoStandby(read);
         SortedMap<String, String> members = new TreeMap<>();
         read.forEach((peer, address) -> members.put(peer.value(), address.strip()));
         if (Set.copyOf(members.values()).size() < members.size()) {

@@ -9,6 +9,7 @@ import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.client.ClientOptions;
+import io.consenso.internal.advice.FixedList;
 import io.consenso.internal.advice.WaitLog;
 import io.consenso.internal.version.VersionCeilings;
 import io.consenso.partitions.internal.base.Channel;
@@ -107,6 +108,9 @@ public final class PartitionNode {
 
     public static PartitionNode start(Settings settings, CheckedFactory factory, Node node, WantedMembers wanted)
             throws IOException {
+        if (wanted instanceof FixedList) {
+            ListReader.requireNoStandby(wanted.read());
+        }
         PartitionNode started = new PartitionNode(settings, factory, node, wanted);
         try {
             // First the replicas: a node that answered before would seem to have no data.
