@@ -84,7 +84,7 @@ final class DoubtfulSettings implements Consumer<StartFailure> {
             return members.read().entrySet().stream()
                     .filter(member -> !member.getKey().value().equals(self))
                     .limit(ASKED_MEMBERS_MAX)
-                    .anyMatch(member -> listens(Addresses.parse(member.getValue())));
+                    .anyMatch(member -> listens(Addresses.parse(Addresses.withoutRole(member.getValue()))));
         } catch (IOException | IllegalArgumentException e) {
             return false;
         } finally {

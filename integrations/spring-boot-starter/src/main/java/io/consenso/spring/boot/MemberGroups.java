@@ -119,6 +119,10 @@ final class MemberGroups extends Groups {
             throw new StartFailure(
                     "consenso.witnesses is set, but partitions have no witnesses: each member would hold full copies.",
                     "Use only members that can hold data.");
+        } else if (peers.listsStandby()) {
+            throw new StartFailure(
+                    "consenso.autopilot.members has a stand-by, but partitions cannot have stand-bys.",
+                    "Remove the stand-bys, and use an archive for a second site.");
         } else if (peers.wanted().isEmpty() && peers.addresses().size() < copies) {
             throw new StartFailure(
                     "consenso.copies is " + copies + ", but consenso.members has only "

@@ -7,6 +7,7 @@ import io.consenso.ForeignText;
 import io.consenso.PathText;
 import io.consenso.PeerId;
 import io.consenso.autopilot.WantedMembers;
+import io.consenso.internal.advice.FixedList;
 import io.consenso.kubernetes.StatefulSetMembers;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.Resolver;
@@ -55,6 +56,8 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
                     "Use " + MEMBERS + " for members that never change, or only " + SOURCE + ".");
         } else if (namesSource(members.get())) {
             throw new StartFailure(MEMBERS + " takes only a list of id=host:port.", "Set " + SOURCE + " instead.");
+        } else if (hasStandby(members.get())) {
+            throw new StartFailure(MEMBERS + " cannot have stand-bys.", "Set " + SOURCE + " instead.");
         }
         Peers peers = new Peers(
                 self, StartFailure.checking(MEMBERS, () -> Addresses.parsePeers(members.get())), Optional.empty());
@@ -111,6 +114,12 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
         return text.matches("(?is)(file|dns|statefulset):.*");
     }
 
+    private static boolean hasStandby(String list) {
+        return list.lines()
+                .flatMap(line -> Stream.of(line.split("#", -1)[0].split(",", -1)))
+                .anyMatch(Addresses::isStandby);
+    }
+
     private static boolean isList(String source) {
         return source.contains("=") && !source.matches("(?s)[\\w-]+:.*");
     }
@@ -120,8 +129,9 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
             Optional<WantedMembers> list =
                     Optional.of(source).filter(Peers::isList).map(WantedMembers::of);
             Map<PeerId, String> listed = list.isPresent() ? list.get().read() : Map.of();
-            InetSocketAddress own = address.or(
-                            () -> Optional.ofNullable(listed.get(self)).map(Addresses::parse))
+            InetSocketAddress own = address.or(() -> Optional.ofNullable(listed.get(self))
+                            .map(Addresses::withoutRole)
+                            .map(Addresses::parse))
                     .orElseThrow(() -> new StartFailure(
                             SOURCE + " is not a list that contains '" + self
                                     + "', so the address of this member is unknown.",
@@ -145,6 +155,17 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
             }
         }
         return ids;
+    }
+
+    /** Returns whether the source is a fixed list with a stand-by. */
+    boolean listsStandby() {
+        try {
+            WantedMembers source = all();
+            return source instanceof FixedList
+                    && source.read().values().stream().anyMatch(Addresses::isStandby);
+        } catch (IOException e) {
+            throw StartFailure.invalid(SOURCE, e);
+        }
     }
 
     /** Returns the source of the autopilot, or the fixed members. */

@@ -18,7 +18,7 @@ import org.springframework.core.env.Environment;
 final class StrayMembers {
     private static final Logger LOG = ForeignText.logger(StrayMembers.class);
     private static final List<String> LISTS = List.of("consenso.members", "consenso.autopilot.members");
-    private static final Pattern PEER = Pattern.compile("(?s)[\\w-]+=[\\w.:%\\[\\]-]+:\\d+\\s*([,#].*)?");
+    private static final Pattern PEER = Pattern.compile("(?s)[\\w-]+=[\\w.:%\\[\\]-]+:\\d+\\s*([,#/].*)?");
 
     private StrayMembers() {}
 

@@ -94,6 +94,7 @@ class MemberListsTest {
                 "a=one:1,\\\n  # second rack\n  b=two:2,\\\n  c=three:3\n",
                 "a=one:1,\n  b=two:2,\n  c=three:3\n",
                 "a=one:1\nb=two:2\nc=three:3\n",
+                "a=one:1,\nd=four:4/standby\n",
                 "a=one:1, \\ \n  b=two:2\n",
                 "\"a=one:1,b=two:2\"\n"
             })
