@@ -4,6 +4,7 @@ package io.consenso.cli;
 
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.Version;
 import io.consenso.client.Admin;
 import io.consenso.client.MemberDetails;
@@ -11,11 +12,14 @@ import io.consenso.client.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -52,8 +56,9 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
             @Nullable Version version,
             List<String> findings,
             boolean outside,
-            boolean migrationStopped) {
-        static Row of(MemberDetails details) {
+            boolean migrationStopped,
+            @Nullable Lag lag) {
+        static Row of(MemberDetails details, @Nullable Lag lag) {
             MemberStatus status = details.status();
             return new Row(
                     status.id().value(),
@@ -78,10 +83,11 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                     details.version().orElse(null),
                     details.findings(),
                     details.isOutside(),
-                    details.migration().flatMap(MigrationStatus::problem).isPresent());
+                    details.migration().flatMap(MigrationStatus::problem).isPresent(),
+                    lag);
         }
 
-        static Row silent(PeerId id) {
+        static Row silent(PeerId id, @Nullable Lag lag) {
             return new Row(
                     id.value(),
                     "unknown",
@@ -100,7 +106,8 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                     null,
                     List.of(SILENT),
                     false,
-                    false);
+                    false,
+                    lag);
         }
 
         boolean leads() {
@@ -146,6 +153,13 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         }
     }
 
+    /** What the leader has measured for a learner, even if that does not answer. */
+    record Lag(long entries, double seconds) {
+        String line(String id) {
+            return String.format(Locale.ROOT, "Lag of %s: %d entries, %.1f s", id, entries, seconds);
+        }
+    }
+
     record ConsumerRow(String name, String position, long lag) {
         String line() {
             return "Consumer " + name + ": position " + position + ", lag " + lag;
@@ -160,15 +174,33 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
                 // It may be no member, and the only process that can say why.
                 ids.add(first.id());
             }
-            List<CompletableFuture<Row>> rows = ids.stream()
+            List<CompletableFuture<Optional<MemberDetails>>> asked = ids.stream()
                     .map(id -> admin.details(id, ANSWER_TIMEOUT)
-                            .thenApply(Row::of)
-                            .exceptionally(failure -> Row.silent(id)))
+                            .thenApply(Optional::of)
+                            .exceptionally(failure -> Optional.empty()))
                     .toList();
-            return CompletableFuture.allOf(rows.toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> new GroupStatus(
-                            group, rows.stream().map(CompletableFuture::join).toList()));
+            return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(all -> of(
+                            group,
+                            ids,
+                            asked.stream().flatMap(each -> each.join().stream()).toList()));
         });
+    }
+
+    private static GroupStatus of(String group, SortedSet<PeerId> ids, List<MemberDetails> answers) {
+        // A deposed leader may not know that yet, so the newest epoch counts.
+        Map<PeerId, Lag> lags = new HashMap<>();
+        answers.stream()
+                .filter(each -> each.status().role() == Role.LEADER)
+                .max(Comparator.comparingLong(each -> each.status().epoch()))
+                .ifPresent(leader -> leader.learnerLags()
+                        .forEach(lag -> lags.put(
+                                lag.id(), new Lag(lag.entries(), lag.age().toMillis() / 1e3))));
+        Map<PeerId, Row> rows = new TreeMap<>();
+        ids.forEach(id -> rows.put(id, Row.silent(id, lags.get(id))));
+        answers.forEach(each ->
+                rows.put(each.status().id(), Row.of(each, lags.get(each.status().id()))));
+        return new GroupStatus(group, List.copyOf(rows.values()));
     }
 
     @Override
@@ -206,6 +238,7 @@ record GroupStatus(String group, List<Row> members) implements StatusReport {
         lines.addAll(VersionText.lines(members));
         lines.addAll(differences());
         toleratedFailures().ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
+        members.forEach(row -> Optional.ofNullable(row.lag()).ifPresent(lag -> lines.add(lag.line(row.id()))));
         migrationReporter().map(Row::migrationLine).ifPresent(lines::add);
         consumers().forEach(consumer -> lines.add(consumer.line()));
         lines.addAll(advice.lines(text ->

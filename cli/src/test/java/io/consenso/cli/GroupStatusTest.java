@@ -25,7 +25,7 @@ class GroupStatusTest {
             List<String> findings) {
         return new GroupStatus.Row(
                 id, role, 1L, 2L, 2L, 0L, health, List.of(), List.of(), advice, tolerated, migration, List.of(), null,
-                null, findings, false, false);
+                null, findings, false, false, null);
     }
 
     @Test
@@ -69,7 +69,8 @@ class GroupStatusTest {
                         null,
                         List.of(),
                         false,
-                        false)));
+                        false,
+                        null)));
 
         assertThat(status.lines()).contains("Overruled on a: entry 2");
         assertThat(status.exitCode()).isZero();
@@ -83,7 +84,7 @@ class GroupStatusTest {
                         row("a", "leader", "ready", 0),
                         row("b", "follower", "ready", null),
                         row("c", "follower", "the disk hangs; start d", null),
-                        GroupStatus.Row.silent(PeerId.of("d"))));
+                        GroupStatus.Row.silent(PeerId.of("d"), null)));
 
         assertThat(status.lines())
                 .hasSize(7)

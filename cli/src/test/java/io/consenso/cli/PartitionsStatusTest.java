@@ -43,7 +43,7 @@ class PartitionsStatusTest {
             String id, String role, List<Divergences.Report> found, @Nullable String migration, boolean isStopped) {
         return new GroupStatus.Row(
                 id, role, 1L, 2L, 2L, 0L, "ready", found, List.of(), null, 0, migration, List.of(), null, null,
-                List.of(), false, isStopped);
+                List.of(), false, isStopped, null);
     }
 
     private static GroupStatus group(GroupStatus.Row... rows) {

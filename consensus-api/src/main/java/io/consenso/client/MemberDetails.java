@@ -15,6 +15,7 @@ import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.MemberReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -32,6 +33,7 @@ public final class MemberDetails {
     private final List<String> overruledReplies;
     private final Optional<MigrationStatus> migration;
     private final List<ConsumerStatus> consumers;
+    private final List<LearnerLag> learnerLags;
 
     private MemberDetails(MemberReport report) {
         status = new MemberStatus(
@@ -59,6 +61,10 @@ public final class MemberDetails {
                 .toList();
         migration =
                 report.hasMigration() ? Optional.of(MigrationCodec.decode(report.getMigration())) : Optional.empty();
+        learnerLags = report.getLearnersList().stream()
+                .map(each -> new LearnerLag(
+                        PeerId.of(each.getId()), each.getEntries(), Duration.ofNanos(each.getAgeNanos())))
+                .toList();
         consumers = report.getConsumersList().stream()
                 .map(each -> new ConsumerStatus(
                         ForeignText.line(each.getName()), Place.decode(each.getHandled()), each.getLag()))
@@ -109,6 +115,11 @@ public final class MemberDetails {
     /** Returns {@link io.consenso.runtime.Replica#toleratedFailures}, which only the leader knows. */
     public OptionalInt toleratedFailures() {
         return toleratedFailures;
+    }
+
+    /** Returns the lag of each learner. Empty unless the member leads, and for release 0.6 or older. */
+    public List<LearnerLag> learnerLags() {
+        return learnerLags;
     }
 
     /** Returns {@link io.consenso.runtime.Replica#migration}. */

@@ -25,6 +25,8 @@ public enum Metric {
     ARCHIVE_INCOMPLETE(Kind.GAUGE, "archive.incomplete", "1 while the archive needs a snapshot to restore new entries"),
     ARCHIVE_GAPS(Kind.COUNTER, "archive.gaps", "Gaps that this replica has found in the archive"),
     ARCHIVE_FAILURES(Kind.COUNTER, "archive.failures", "Failed attempts to use the archive"),
+    STANDBY_LAG_ENTRIES(Kind.GAUGE, "standby.lag.entries", "Committed entries that the slowest learner lacks"),
+    STANDBY_LAG_SECONDS(Kind.GAUGE, "standby.lag.seconds", "The age of the oldest entry that a learner lacks"),
     MEMTABLE_BYTES(Kind.GAUGE, "rocksdb.memtable.bytes", "Rows that are not in a file yet"),
     STALL_SECONDS(Kind.COUNTER, "rocksdb.stall.seconds", "For how long writes have waited for flushes and compactions"),
     COMPACTIONS_RUNNING(Kind.GAUGE, "rocksdb.compaction.running", "Compactions in progress"),

@@ -194,6 +194,8 @@ final class Meters<T> {
                     || metric == Metric.FEED_OLDEST_SECONDS
                     || metric == Metric.COMMAND_MAX_SECONDS
                     || metric == Metric.QUERY_MAX_SECONDS
+                    || metric == Metric.STANDBY_LAG_ENTRIES
+                    || metric == Metric.STANDBY_LAG_SECONDS
                     || metric == Metric.ARCHIVE_LAG_SECONDS;
             gauge(metric.meter(), metric.description(), isAge ? Fold.MAX : Fold.SUM, value);
         } else {

@@ -19,6 +19,7 @@ import io.consenso.spi.MalformedFrameException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Decides how fast the time of the engine passes: not at all while the group sleeps, and slowly while many groups are
@@ -31,6 +32,7 @@ public final class Pacing extends LoopTask {
     private final Sleep sleep;
     private final StopNotices stops;
     private final BooleanSupplier isUrgent;
+    private final ObjLongConsumer<PeerId> onAsleep;
     private long wakeAtNanos = NEVER;
     private boolean hasRun;
 
@@ -38,12 +40,19 @@ public final class Pacing extends LoopTask {
      * Creates the task.
      *
      * @param isUrgent whether the application waits for something that needs the full speed
+     * @param onAsleep receives each member that agrees to sleep, and the end of its log
      */
-    public Pacing(TaskContext loop, ReplicaLog log, FrameRouter<?> router, BooleanSupplier isUrgent) {
+    public Pacing(
+            TaskContext loop,
+            ReplicaLog log,
+            FrameRouter<?> router,
+            BooleanSupplier isUrgent,
+            ObjLongConsumer<PeerId> onAsleep) {
         super(loop);
         this.router = router;
         this.log = log;
         this.isUrgent = isUrgent;
+        this.onAsleep = onAsleep;
         ReplicaContext context = loop.context();
         long timeout = loop.setup().timeoutNanos();
         boolean mayPause = loop.setup().engine().mayPause();
@@ -113,6 +122,7 @@ public final class Pacing extends LoopTask {
             sleep.onRequest(from, logEnd(envelope), progress, loop.tail().lastIndex(), isIdle, nowNanos);
         } else if (envelope.kind() == Envelope.Kind.ASLEEP) {
             sleep.onAnswer(from, logEnd(envelope), progress);
+            onAsleep.accept(from, logEnd(envelope).getIndex());
         } else if (StopNotices.isNotice(envelope)) {
             onStopNotice(from, logEnd(envelope), progress, nowNanos);
         }

@@ -11,6 +11,7 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
+import io.consenso.client.LearnerLag;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
@@ -117,6 +118,12 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
         }
         replica.describeHealth(report);
         replica.toleratedFailures().ifPresent(report::setToleratedFailures);
+        for (LearnerLag lag : replica.learnerLags()) {
+            report.addLearnersBuilder()
+                    .setId(lag.id().value())
+                    .setEntries(lag.entries())
+                    .setAgeNanos(lag.age().toNanos());
+        }
         replica.migration().map(MigrationCodec::encode).ifPresent(report::setMigration);
         report.addAllOverruledReplies(replica.overruledReplies());
         replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));

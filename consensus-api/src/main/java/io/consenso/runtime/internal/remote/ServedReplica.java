@@ -13,6 +13,7 @@ import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
+import io.consenso.client.LearnerLag;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;
@@ -93,6 +94,8 @@ public interface ServedReplica {
     void describeHealth(MemberReport.Builder report);
 
     OptionalInt toleratedFailures();
+
+    List<LearnerLag> learnerLags();
 
     ServingAbility ability();
 

@@ -19,6 +19,7 @@ import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.health.CatchUp;
 import io.consenso.runtime.internal.health.FailureTolerance;
 import io.consenso.runtime.internal.health.HangingLeader;
+import io.consenso.runtime.internal.health.LearnerLags;
 import io.consenso.runtime.internal.health.ServingAbility;
 import io.consenso.runtime.internal.history.archive.Archiver;
 import io.consenso.runtime.internal.history.restore.RestoredLog;
@@ -79,6 +80,7 @@ final class Features {
     final Repairs<?> repairs;
     final MembershipChanges members;
     final FailureTolerance tolerance;
+    final LearnerLags lags;
     final InitialVersion initialVersion;
     final VersionProposals versionProposals;
     private final ReplicaLoop<?> loop;
@@ -159,7 +161,8 @@ final class Features {
             members = new MembershipChanges(loop, loop.log(), current, bootstrap, versions, repairs::takeOver);
             versionProposals = new VersionProposals(
                     loop, stored, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
-            Pacing pacing = new Pacing(loop, loop.log(), loop.router(), members::isRequested);
+            lags = new LearnerLags(loop, outcomes.digest());
+            Pacing pacing = new Pacing(loop, loop.log(), loop.router(), members::isRequested, lags::onPosition);
             tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
             archiver =
                     Archiver.of(loop, stored, apply, snapshots, digests, clocks.clock(), migrations::inEffect, fence);
@@ -213,6 +216,7 @@ final class Features {
                 pacing,
                 ability,
                 tolerance,
+                lags,
                 OutcomeConfirmations.install(loop, stored, apply, loop.requests(), digests),
                 digests);
     }

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.replica;
 
 import io.consenso.ReplicatedState;
+import io.consenso.client.LearnerLag;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
@@ -12,6 +13,7 @@ import io.consenso.runtime.internal.core.request.RequestCounts;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.spi.SnapshotStore;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 
 /** Reads the {@link Metric}s of a replica from its state, or else from its other parts. Thread-safe. */
 final class ReplicaMeasures extends ReplicaFigures {
@@ -59,9 +61,15 @@ final class ReplicaMeasures extends ReplicaFigures {
                 parts.features.effects.feed().map(Feed::bytes).orElse(0L).doubleValue();
             case FEED_OLDEST_SECONDS ->
                 parts.features.effects.feed().map(Feed::oldestAgeMillis).orElse(0L) / 1e3;
+            case STANDBY_LAG_ENTRIES -> worstLag(lag -> (double) lag.entries());
+            case STANDBY_LAG_SECONDS -> worstLag(lag -> lag.age().toMillis() / 1e3);
             default ->
                 parts.features.archiver().map(archiver -> archiver.read(metric)).orElse(Double.NaN);
         };
+    }
+
+    private double worstLag(ToDoubleFunction<LearnerLag> figure) {
+        return parts.features.lags.read().stream().mapToDouble(figure).max().orElse(0);
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.WaitingTimer;
+import io.consenso.client.LearnerLag;
 import io.consenso.engine.Progress;
 import io.consenso.internal.advice.Silence;
 import io.consenso.internal.metrics.ReplicaFigures;
@@ -422,6 +423,11 @@ public final class RunningReplica implements ServedReplica {
         return loop.end().progress().role() == Role.LEADER
                 ? OptionalInt.of(features.tolerance.tolerated())
                 : OptionalInt.empty();
+    }
+
+    @Override
+    public List<LearnerLag> learnerLags() {
+        return features.lags.read();
     }
 
     public int sessions() {
