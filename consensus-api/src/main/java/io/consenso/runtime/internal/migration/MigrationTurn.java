@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -200,12 +201,27 @@ public final class MigrationTurn extends LoopTask {
             ask(round);
         } else {
             if (round == null) {
-                round = new CheckRound(loop, part, true, silent == null ? Set.of() : silent);
+                round = new CheckRound(loop, part, true, excused());
             }
             if (haveMembersAgreed()) {
                 propose(part);
             }
         }
+    }
+
+    /**
+     * Returns the members for which commands do not wait. After a slow round, these include the learners, which may be
+     * far away. They have had that round to object.
+     */
+    private Set<PeerId> excused() {
+        if (silent == null) {
+            return Set.of();
+        }
+        Set<PeerId> excused = new TreeSet<>(silent);
+        if (migrations.hasNeverStopped()) {
+            excused.addAll(loop.progress().membership().learners());
+        }
+        return excused;
     }
 
     /** A migration without rows, such as that of a new group, has no result that a member could misread. */
