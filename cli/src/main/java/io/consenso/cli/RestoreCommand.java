@@ -12,6 +12,7 @@ import io.consenso.cli.internal.PartitionsBackup;
 import io.consenso.cli.internal.Ranges;
 import io.consenso.cli.internal.StoredPartitions;
 import io.consenso.runtime.Backup;
+import io.consenso.runtime.internal.history.restore.RestoreTarget;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.ArchivedHistory;
 import io.consenso.runtime.internal.history.store.Moment;
@@ -31,13 +32,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -111,6 +112,15 @@ final class RestoreCommand extends DirectoryCommand {
             description = "Ends the former history: its members stop for good when they learn of it. Never for a test.")
     private boolean takesOver;
 
+    @Option(
+            names = "--archive",
+            paramLabel = "LOCATION",
+            description = "With --take-over and a backup file: also ends the later histories in this archive.")
+    private String archiveLocation;
+
+    /** The histories in the archive, by group. The running one may be a later one than the restored one. */
+    private final Map<String, GroupIdentity[]> archived = new HashMap<>();
+
     @Spec
     private CommandSpec command;
 
@@ -125,6 +135,15 @@ final class RestoreCommand extends DirectoryCommand {
 
     @Override
     public Integer call() throws IOException {
+        if (takesOver && location == null) {
+            throw new IllegalArgumentException("--take-over needs a backup or an archive");
+        } else if (!takesOver && command.commandLine().getParseResult().hasMatchedOption("--archive")) {
+            throw new IllegalArgumentException("--archive needs --take-over; to restore an archive, pass it as FILE");
+        } else if (takesOver && archiveLocation != null) {
+            try (ArchiveStore store = ArchiveStore.open(archiveLocation)) {
+                readHistories(new Archive(store));
+            }
+        }
         if (location != null && Archive.isArchive(location)) {
             return restoreArchive();
         } else if (until != null || history != null || from != null) {
@@ -167,13 +186,13 @@ final class RestoreCommand extends DirectoryCommand {
             ArchiveSelection selected = only == null ? all : all.only(only);
             ArchiveRestore restore = new ArchiveRestore(archive, selected, Optional.ofNullable(history), moment);
             requireSameName(selected.source(), selected.target());
+            if (takesOver) {
+                readHistories(archive);
+            }
             rows = inStorage(storage -> {
                 List<ArchiveRestore.Row> written = restore.writeTo(storage, id, steps);
-                for (ArchiveRestore.Row row : takesOver ? written : List.<ArchiveRestore.Row>of()) {
-                    // The running history may be a later one than the restored one.
-                    Stream<GroupIdentity> known =
-                            archive.histories(row.group()).stream().map(ArchivedHistory::identity);
-                    Backup.declareTakeOver(storage, row.group(), known.toArray(GroupIdentity[]::new));
+                for (ArchiveRestore.Row row : written) {
+                    declare(storage, row.group());
                 }
                 return written;
             });
@@ -186,6 +205,25 @@ final class RestoreCommand extends DirectoryCommand {
         }
         warning.ifPresent(text -> command.commandLine().getErr().println("consenso: warning: " + text));
         return print(lines, rows);
+    }
+
+    private void readHistories(Archive archive) throws IOException {
+        for (String name : archive.groups()) {
+            archived.put(
+                    name,
+                    archive.histories(name).stream()
+                            .map(ArchivedHistory::identity)
+                            .toArray(GroupIdentity[]::new));
+        }
+    }
+
+    /** A repeated restore keeps the data of the first run, but not its choice of {@code --take-over}. */
+    private void declare(Storage storage, String name) throws IOException {
+        if (takesOver) {
+            Backup.declareTakeOver(storage, name, archived.getOrDefault(name, new GroupIdentity[0]));
+        } else {
+            new RestoreTarget(storage, name, id).withdrawTakeOver();
+        }
     }
 
     /** Members learn of a take-over only under the name of their group. */
@@ -249,9 +287,8 @@ final class RestoreCommand extends DirectoryCommand {
         requireSameName(backup.name(), selected.set());
         StoredPartitions.Restored done = inStorage(storage -> {
             var restored = new StoredPartitions(storage).restore(backup, in, selected.numbers(), selected.set(), id);
-            for (int number :
-                    selected.numbers().stream().filter(any -> takesOver).toArray()) {
-                Backup.declareTakeOver(storage, new PartitionName(selected.set(), number, backup.count()).group());
+            for (int number : selected.numbers().stream().toArray()) {
+                declare(storage, new PartitionName(selected.set(), number, backup.count()).group());
             }
             return restored;
         });
@@ -298,9 +335,7 @@ final class RestoreCommand extends DirectoryCommand {
                 new StoredPartitions(storage).prepare(part.get());
             }
             Backup restored = Backup.restore(in, storage, name, id);
-            if (takesOver) {
-                Backup.declareTakeOver(storage, name);
-            }
+            declare(storage, name);
             return restored;
         });
         String renamed = other.map(former -> " group '" + former + "' as '" + name + "',")

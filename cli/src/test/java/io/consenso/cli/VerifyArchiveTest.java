@@ -3,13 +3,16 @@
 package io.consenso.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.HistoryWriter;
 import io.consenso.runtime.internal.history.store.LogPoint;
+import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.runtime.internal.history.store.SnapshotTime;
+import io.consenso.runtime.proto.Continuation;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.spi.Entry;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +80,52 @@ class VerifyArchiveTest {
     }
 
     @Test
+    void twoLiveHistoriesAreReportedButAreNoDamage() throws IOException {
+        long now = System.currentTimeMillis();
+        HistoryWriter original = write("kv");
+        original.heartbeat(3, now - 30_000);
+        write("kv", 7, now - 20_000).heartbeat(3, now - 10_000);
+        assertThat(verify(0, directory.toString())).doesNotContain("is live");
+        original.heartbeat(3, now);
+        assertThat(verify(0, directory.toString())).contains("history a1-0 is live too", "history a1-7 is live too");
+        assertThat(verify(0, directory.toString(), "--json"))
+                .contains("\"liveBeside\":[\"a1-0\"]", "\"liveBeside\":[\"a1-7\"]");
+    }
+
+    @Test
+    void aTakeOverDecidesAlthoughTheEndedHistoryWroteOn() throws IOException {
+        long began = System.currentTimeMillis() - 200_000;
+        HistoryWriter original = write("kv");
+        original.heartbeat(3, began + 60_000);
+        write("kv", 7, began).heartbeat(3, began + 50_000);
+        Archive archive = new Archive(ArchiveStore.open(directory.toString()));
+        assertThatThrownBy(() -> archive.history("kv", Optional.empty(), Moment.LATEST))
+                .hasMessageContaining("several histories");
+
+        original.history()
+                .endBy(Continuation.newBuilder()
+                        .setStorageId(7)
+                        .setTimeMillis(began)
+                        .setLastIndex(2)
+                        .build());
+        assertThat(archive.history("kv", Optional.empty(), Moment.LATEST).identity())
+                .hasToString("a1-7");
+        assertThat(archive.history("kv", Optional.empty(), Moment.ofTime(began - 1))
+                        .identity())
+                .hasToString("a1-0");
+        assertThat(verify(0, directory.toString()))
+                .contains("ended by a take-over at " + Moment.format(began), "a1-7 continues the group after entry 2")
+                .doesNotContain("is live");
+        assertThat(verify(0, directory.toString(), "--json")).contains("\"endedBy\":{\"history\":\"7\"");
+
+        // A member of 0.6 does not stop.
+        original.heartbeat(3, began + 190_000);
+        assertThat(verify(0, directory.toString())).contains("history a1-0 is live too");
+        Files.writeString(directory.resolve("kv_a1-0/ended"), "something else");
+        assertThat(verify(1, directory.toString())).contains("kv_a1-0/ended is damaged");
+    }
+
+    @Test
     void failsIfAPartitionIsMissing() throws IOException {
         write("orders.0-of-2");
         assertThat(verify(1, directory.toString())).contains("orders.1-of-2: not in the archive");
@@ -96,8 +146,12 @@ class VerifyArchiveTest {
     }
 
     private HistoryWriter write(String group) throws IOException {
+        return write(group, 0, 1);
+    }
+
+    private HistoryWriter write(String group, long historyId, long beganMillis) throws IOException {
         HistoryWriter writer = new Archive(ArchiveStore.open(directory.toString()))
-                .writer(group, new GroupIdentity(0xA1, 0), 1, Duration.ofDays(1));
+                .writer(group, new GroupIdentity(0xA1, historyId), beganMillis, Duration.ofDays(1));
         for (long index = 1; index <= 3; index++) {
             writer.append(new LogPoint(index - 1, 0), List.of(new Entry(index, 1, Entry.Kind.NOOP, Bytes.EMPTY)));
         }

@@ -181,6 +181,11 @@ public final class NodeAccess {
         return replica.fault();
     }
 
+    /** Returns the advice about another live history in the archive of this group, without waiting for the disk. */
+    public Optional<String> rivalAdvice(String group) {
+        return Optional.ofNullable(resources.archives().rivalAdvice.get(group));
+    }
+
     /** Returns whether a write to the shared log has failed, so that no replica of this node can write again. */
     public boolean hasLogFailed() {
         return resources.log().hasFailed();

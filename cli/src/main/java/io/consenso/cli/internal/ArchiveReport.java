@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli.internal;
 
+import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.history.store.Archive;
 import io.consenso.runtime.internal.history.store.ArchivedHistory;
+import io.consenso.runtime.internal.history.store.LiveHistories;
 import io.consenso.runtime.internal.history.store.LogPoint;
 import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.runtime.internal.history.store.Verification;
+import io.consenso.runtime.proto.Continuation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,14 +24,28 @@ import org.jspecify.annotations.Nullable;
  * @param missing the partitions of which the archive has nothing, although it has others of their set
  */
 public record ArchiveReport(List<History> histories, List<String> missing) {
-    /** The ids are named as in the output of {@code identity}. */
+    /**
+     * The ids are named as in the output of {@code identity}.
+     *
+     * @param liveBeside the other histories of this name that are being written at the same time
+     */
     public record History(
             String name,
             String group,
             String history,
             List<Range> ranges,
             @Nullable String completeUntil,
-            List<String> problems) {}
+            List<String> problems,
+            @Nullable TakeOver endedBy,
+            List<String> liveBeside) {}
+
+    /** The history that has ended another one, and the last entry with which it began. */
+    public record TakeOver(String history, String time, long index) {
+        static TakeOver of(Continuation made) {
+            return new TakeOver(
+                    Long.toHexString(made.getStorageId()), Moment.format(made.getTimeMillis()), made.getLastIndex());
+        }
+    }
 
     /** Moments that can be restored. */
     public record Range(Point first, Point last) {}
@@ -52,7 +69,7 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
             List<ArchivedHistory> all = archive.histories(group);
             for (ArchivedHistory history : all) {
                 progress.accept("checking " + history);
-                histories.add(check(history, all));
+                histories.add(check(history, all, liveBeside(history, new LiveHistories(archive))));
             }
         }
         histories.sort(
@@ -69,7 +86,20 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
                         .toList());
     }
 
-    private static History check(ArchivedHistory history, List<ArchivedHistory> all) throws IOException {
+    /** Each must see the other as live, because a history that has stopped sees its successor too. */
+    private static List<String> liveBeside(ArchivedHistory history, LiveHistories live) throws IOException {
+        long nowMillis = System.currentTimeMillis();
+        List<String> others = new ArrayList<>();
+        for (GroupIdentity other : live.beside(history.group(), history.identity(), nowMillis)) {
+            if (live.beside(history.group(), other, nowMillis).contains(history.identity())) {
+                others.add(other.toString());
+            }
+        }
+        return others;
+    }
+
+    private static History check(ArchivedHistory history, List<ArchivedHistory> all, List<String> liveBeside)
+            throws IOException {
         long completeUntil = history.completeUntilMillis();
         Verification.Report report = Verification.of(history);
         return new History(
@@ -80,7 +110,9 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
                         .map(range -> new Range(Point.of(range.first()), Point.of(range.last())))
                         .toList(),
                 report.problems().isEmpty() ? format(completeUntil) : null,
-                report.isEmpty() && Verification.wasAbandoned(history, all) ? List.of() : report.problems());
+                report.isEmpty() && Verification.wasAbandoned(history, all) ? List.of() : report.problems(),
+                history.endedBy().map(TakeOver::of).orElse(null),
+                liveBeside);
     }
 
     private static @Nullable String format(long timeMillis) {
@@ -109,6 +141,14 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
                     .forEach(range -> lines.add("  can be restored from "
                             + range.first().text() + " to " + range.last().text()));
             history.problems().forEach(problem -> lines.add("  " + problem));
+            TakeOver end = history.endedBy();
+            if (end != null) {
+                lines.add("  ended by a take-over at " + end.time() + "; history " + history.group() + "-"
+                        + end.history() + " continues the group after entry " + end.index());
+            }
+            history.liveBeside()
+                    .forEach(other -> lines.add("  warning: history " + other
+                            + " is live too; if both serve clients, stop one of them now"));
         }
         missing.forEach(group -> lines.add(group + ": not in the archive"));
         return lines;

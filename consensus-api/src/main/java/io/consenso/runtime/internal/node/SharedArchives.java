@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /** Lets the groups of a node that have the same archive share its connections and threads. Thread-safe. */
@@ -18,6 +20,9 @@ public final class SharedArchives {
     private static final Logger LOG = ForeignText.logger(SharedArchives.class);
     private static final int LOG_LANES = 8;
     private static final int SNAPSHOT_LANES = 2;
+
+    /** The advice of each group that this node leads, and whose archive has another live history. */
+    public final Map<String, String> rivalAdvice = new ConcurrentHashMap<>();
 
     private final Host host;
     private final List<Shared> open = new ArrayList<>();

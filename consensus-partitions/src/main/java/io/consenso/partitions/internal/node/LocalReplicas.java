@@ -163,6 +163,14 @@ final class LocalReplicas {
         HeldReplica.closeAll(Stream.ofNullable(running.remove(partition)).toList());
     }
 
+    /** Returns the advice of the first partition that has two live histories. */
+    Optional<String> rivalAdvice() {
+        return running.keySet().stream()
+                .map(settings::group)
+                .flatMap(group -> access.rivalAdvice(group).map(text -> group + ": " + text).stream())
+                .findFirst();
+    }
+
     StoredGroup stored(int partition) {
         return access.stored(settings.group(partition));
     }

@@ -34,7 +34,8 @@ record NodeHealth(
         CheckedFactory factory,
         Function<Advice, String> wording) {
     Optional<String> advice() {
-        return awaited().map(wording);
+        return Stream.concat(awaited().map(wording).stream(), replicas.rivalAdvice().stream())
+                .reduce((left, right) -> left + "; " + right);
     }
 
     Optional<Advice> awaited() {

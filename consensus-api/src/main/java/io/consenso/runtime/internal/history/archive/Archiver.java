@@ -63,6 +63,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     private final Job logJob;
     private final Job snapshotJob;
     private final TakeOverRecords takeOvers;
+    private final RivalWatch rivals;
     private final long batchBytes;
     private volatile long floorAtStart;
     private volatile @Nullable Copiers copiers;
@@ -117,6 +118,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         logJob = new Job(this, host, shared.logs, Duration.ofSeconds(4), this::failed);
         snapshotJob = new Job(this, host, shared.snapshots, Duration.ofSeconds(16), this::failed);
         takeOvers = new TakeOverRecords(this, loop, stored, fence, shared);
+        rivals = new RivalWatch(this, loop, shared);
     }
 
     /** Returns empty for a witness, and if the options have no archive. The result must be closed. */
@@ -144,8 +146,11 @@ public final class Archiver extends LoopTask implements MetricSource {
 
     @Override
     protected long wakeAt(long nowNanos) {
-        long copyAt = copiers == null ? NEVER : Math.min(roundAt(), snapshotJob.beginsAt(snapshotAtNanos));
-        return Math.min(copyAt, takeOvers.dueAt(nowNanos));
+        if (copiers == null) {
+            return takeOvers.dueAt(nowNanos);
+        }
+        long copyAt = Math.min(roundAt(), snapshotJob.beginsAt(snapshotAtNanos));
+        return Math.min(copyAt, Math.min(takeOvers.dueAt(nowNanos), rivals.dueAt(nowNanos)));
     }
 
     private long roundAt() {
@@ -195,6 +200,7 @@ public final class Archiver extends LoopTask implements MetricSource {
         if (known == null) {
             return;
         }
+        rivals.proceed(nowNanos);
         long missingSince = known.log().missingSinceMillis();
         if (missingSince > 0) {
             schedule.lacks(clock.millisAtLeast().orElse(0) - missingSince, nowNanos);
@@ -379,6 +385,7 @@ public final class Archiver extends LoopTask implements MetricSource {
                             ? "archives nothing until the group has version 3 of the library"
                             : "the archive is " + seconds + " s behind");
         }
+        rivals.advice().ifPresent(texts::add);
         failure().ifPresent(texts::add);
         if (hasDroppedBacklog()) {
             texts.add("the log is compacted, so the archive may get a gap after entry " + backlogFrom());
@@ -404,6 +411,7 @@ public final class Archiver extends LoopTask implements MetricSource {
     @Override
     protected void onStop(ConsensusException.Halted reason) {
         stoppedAtNanos = host.nanoTime();
+        rivals.reset();
         lacksSnapshot = health.needsSnapshot();
         Copiers known = copiers;
         if (known != null && (schedule.owes() || loop.isLeader())) {

@@ -45,12 +45,23 @@ public record RestoreTarget(Storage storage, String group, PeerId self) {
 
     /** Returns whether this point is restored already, and no replica has written since. */
     public boolean has(RestorePoint point) throws IOException {
-        Log log = storage.log(group);
-        RuntimeState state =
-                RuntimeState.parseFrom(log.hardState().orElse(Bytes.EMPTY).toArray());
+        RuntimeState state = state();
         return state.getRestored()
                 && marker(state.toBuilder().clearEndingHistories()).equals(completed(point))
-                && point.mayStartAt(log.floor().index());
+                && point.mayStartAt(storage.log(group).floor().index());
+    }
+
+    /** Turns a restore that was declared as a take-over, and has not started, into an ordinary one. */
+    public void withdrawTakeOver() throws IOException {
+        RuntimeState state = state();
+        if (state.getEndingHistoriesCount() > 0) {
+            write(Optional.of(marker(state.toBuilder().clearEndingHistories())), List.of(), Optional.empty());
+        }
+    }
+
+    private RuntimeState state() throws IOException {
+        return RuntimeState.parseFrom(
+                storage.log(group).hardState().orElse(Bytes.EMPTY).toArray());
     }
 
     /** Leaves the group empty and incomplete. Throws {@link IllegalStateException} if it has data that counts. */

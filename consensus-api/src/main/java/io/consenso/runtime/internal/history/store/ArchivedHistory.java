@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Reads one history of an archive, even while it is written. It needs no other history. Not thread-safe. */
 public final class ArchivedHistory implements RecordedHistory {
     static final String HEARTBEAT = "heartbeat";
-    private static final String ENDED = "ended";
+    static final String ENDED = "ended";
 
     final String name;
     final Folder registry;
@@ -173,7 +173,15 @@ public final class ArchivedHistory implements RecordedHistory {
 
     /** Returns the last entry, with the last time at which any member has written. */
     LogPoint lastActivity() throws IOException {
-        LogPoint end = end();
+        return withHeartbeat(end());
+    }
+
+    /** Continues from an earlier result of {@link #lastActivity}, which saves requests. */
+    LogPoint lastActivitySince(LogPoint before) throws IOException {
+        return withHeartbeat(log.lastEnd(before, Moment.LATEST));
+    }
+
+    private LogPoint withHeartbeat(LogPoint end) throws IOException {
         return new LogPoint(end.index(), Math.max(end.timeMillis(), heartbeat().timeMillis()));
     }
 

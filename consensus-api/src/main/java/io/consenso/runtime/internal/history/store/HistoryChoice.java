@@ -18,19 +18,24 @@ final class HistoryChoice {
     /** Partitions whose histories begin within this time were started together. */
     private static final long START_MILLIS_MAX = 600_000;
 
-    private static final long CLOCK_ERROR_MILLIS_MAX = 60_000;
+    static final long CLOCK_ERROR_MILLIS_MAX = 60_000;
 
     private HistoryChoice() {}
 
-    /** When a history was written. If its registration is damaged, it may have begun at any time. */
+    /**
+     * When a history was written. If its registration is damaged, it may have begun at any time. What it wrote after a
+     * take-over does not count.
+     */
     private record Span(ArchivedHistory history, long began, long ended, long retention, long lastIndex) {
         static Span of(ArchivedHistory history) throws IOException {
             Registration known = history.registration().orElse(new Registration(history.group(), 0, Long.MAX_VALUE));
             LogPoint last = history.lastActivity();
+            long validUntil =
+                    history.endedBy().map(made -> made.getTimeMillis() - 1).orElse(Long.MAX_VALUE);
             return new Span(
                     history,
                     known.beganMillis(),
-                    Math.max(known.beganMillis(), last.timeMillis()),
+                    Math.max(known.beganMillis(), Math.min(last.timeMillis(), validUntil)),
                     known.retentionMillis(),
                     last.index());
         }

@@ -79,6 +79,8 @@ public final class Verification {
         damageOf(() -> history.registry.get(history.name, Registration::read)).ifPresent(this::note);
         damageOf(() -> history.folder.find(ArchivedHistory.HEARTBEAT, ByteBuffer::getLong))
                 .ifPresent(this::note);
+        damageOf(() -> history.folder.find(ArchivedHistory.ENDED, ByteBuffer::remaining))
+                .ifPresent(this::note);
         for (Matcher time : history.times.list(SnapshotTime.NAME, "").all()) {
             damageOf(() -> history.times.find(time.group(), ByteBuffer::remaining))
                     .ifPresent(this::note);

@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -251,19 +253,28 @@ class ArchiveWriterTest extends ArchivingTest {
 
     /** The manual has these figures. */
     @ParameterizedTest
-    @CsvSource({"0, 1, 2", "1, 1, 5", "6, 1, 30", "300, 1, 78", "300, 10, 15"})
-    void requestsPerMinuteDependOnTheCommandsAndTheInterval(int commands, int intervalSeconds, double requestsMax) {
+    @CsvSource({"0, 1, 2, 1", "1, 1, 6, 6", "6, 1, 31, 18", "300, 1, 79, 18", "300, 10, 16, 18"})
+    void requestsPerMinuteDependOnTheCommandsAndTheInterval(
+            int commands, int intervalSeconds, double requestsMax, double readsMax) {
         options.archiveInterval(Duration.ofSeconds(intervalSeconds));
         PeerId leader = startArchived();
-        long before = 0;
+        List<Call> calls = new ArrayList<>();
+        store.setFaults((call, key) -> {
+            calls.add(call);
+            return Fault.NONE;
+        });
         for (int tick = -600; tick < 600; tick++) {
-            before = tick == 0 ? store.calls() : before;
+            if (tick == 0) {
+                calls.clear();
+            }
             if (commands > 0 && tick % (300 / commands) == 0) {
                 var unused = cluster.propose(leader, Bytes.ofUtf8("c"));
             }
             run(200);
         }
-        assertThat((store.calls() - before) / 2.0).isBetween(0.9 * requestsMax, requestsMax);
+        int reads = Collections.frequency(calls, Call.GET);
+        assertThat((calls.size() - reads) / 2.0).isBetween(0.9 * requestsMax, requestsMax);
+        assertThat(reads / 2.0).isBetween(0.9 * readsMax, readsMax);
     }
 
     @Test
