@@ -5,6 +5,7 @@ package io.consenso.examples;
 import io.consenso.Addresses;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.Words;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
@@ -35,7 +36,8 @@ public final class AutopilotFlags {
             names = "--members",
             paramLabel = "SOURCE",
             description = "Let the group found, change and repair itself. --peers then names only this node. The wanted"
-                    + " members are a=host:port,b=host:port or file:PATH or dns:NAME or statefulset:NAME.")
+                    + " members are a=host:port,b=host:port or file:PATH or dns:NAME or statefulset:NAME."
+                    + " In a list or a file, d=host:port/standby is a stand-by.")
     private String source;
 
     @Option(names = "--no-founding", description = "With --members: never begin a new, empty group.")
@@ -102,8 +104,18 @@ public final class AutopilotFlags {
 
     private WantedMembers wanted(int port) throws IOException {
         // In a list, this flag accepts IPv6 addresses without brackets. A path must stay as it is.
-        boolean hasScheme = source.matches("(?s)\\s*[\\w-]+:.*");
-        return WantedMembers.parse(hasScheme ? source : Addresses.withBrackets(source), port);
+        return WantedMembers.parse(hasScheme() ? source : Addresses.withBrackets(source), port);
+    }
+
+    private boolean hasScheme() {
+        return source.matches("(?s)\\s*[\\w-]+:.*");
+    }
+
+    /** Returns whether the flag itself is a list with a stand-by. Other sources can change, and are not read. */
+    public boolean listsStandby() {
+        return source != null
+                && !hasScheme()
+                && Words.wantedPeers(source, warning -> {}).stream().anyMatch(Addresses::isStandby);
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -197,6 +197,10 @@ final class NodeCommand implements Callable<Integer> {
         }
         NettyOptions plain = network.build();
         Optional<AutopilotFlags.Settings> piloted = autopilot.settings(plain);
+        Optional<PartitionFlags.Settings> partitioned = partitions.settings(plain, resp, replicaOptions());
+        if (partitioned.isPresent() && autopilot.listsStandby()) {
+            throw new IllegalArgumentException("--partitions cannot have stand-bys; use --archive for a second site");
+        }
         return new KvNode.Settings(
                 piloted.map(each -> each.network(plain)).orElse(plain),
                 resp,
@@ -214,7 +218,7 @@ final class NodeCommand implements Callable<Integer> {
                 nodeOptions(),
                 maxMemory == null ? OptionalLong.empty() : OptionalLong.of(maxMemory),
                 piloted,
-                partitions.settings(plain, resp, replicaOptions()));
+                partitioned);
     }
 
     private NodeOptions nodeOptions() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.ledger;
 
+import io.consenso.Addresses;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Quantities;
@@ -136,7 +137,8 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     }
 
     private NettyOptions network() {
-        NettyOptions.Builder network = NettyOptions.builder(id, peers);
+        // Only --members can have stand-bys. The builder for a text would leave them out instead of refusing them.
+        NettyOptions.Builder network = NettyOptions.builder(id, Addresses.parsePeers(peers));
         if (listen != null) {
             network.listen(listen);
         }

@@ -98,6 +98,20 @@ class NodeCommandTest {
     }
 
     @Test
+    void onlyTheMembersOfOneGroupCanHaveStandbys() throws IOException {
+        String list = "a=one:1/standby, b=two:2";
+        assertThat(settings("--members=" + list)
+                        .autopilot()
+                        .orElseThrow()
+                        .wanted()
+                        .read())
+                .containsEntry(PeerId.of("a"), "one:1/standby");
+        assertThatThrownBy(() -> settings("--peers=" + list)).hasMessageContaining("only the wanted members");
+        assertThatThrownBy(() -> settings("--members=" + list, "--partitions=4"))
+                .hasMessageStartingWith("--partitions cannot have stand-bys");
+    }
+
+    @Test
     void flagsThatContradictTheMembersAreRefused() {
         for (String flag : List.of("--join", "--replace-lost-storage", "--form-without=b")) {
             assertThatThrownBy(() -> settings("--members=a=one:1", flag))

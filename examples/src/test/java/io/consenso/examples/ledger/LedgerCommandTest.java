@@ -60,6 +60,20 @@ class LedgerCommandTest {
         }
     }
 
+    @Test
+    @Timeout(30)
+    void fixedPeersCannotHaveStandbys(@TempDir Path data) {
+        List<Integer> ports = LocalCluster.freePorts(2);
+        String peers = "--peers=a=127.0.0.1:" + ports.get(0) + ",d=127.0.0.1:" + ports.get(1) + "/standby";
+        var text = new StringWriter();
+        int exitCode = LedgerCommand.commandLine()
+                .setErr(new PrintWriter(text, true))
+                .execute("node", "--id=a", peers, "--data=" + data);
+        assertThat(exitCode).isEqualTo(2);
+        assertThat(text.toString()).contains("/standby, which only the wanted members");
+        assertThat(data).isEmptyDirectory();
+    }
+
     private void useAccounts() {
         assertThat(run(0, "open ann 1000")).contains("ann has 1000");
         run(0, "open bob 0");
