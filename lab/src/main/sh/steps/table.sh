@@ -97,6 +97,8 @@ scenario paxos smoke-ledger-one-step    120 cc      'at one step'
 scenario none  smoke-ledger-each-step   600 cc      'at each step'
 scenario raft  smoke-autopilot-kv       300 openssl 'autopilot of kv'
 scenario paxos smoke-autopilot-ledger   300 openssl 'autopilot of ledger'
+scenario both  smoke-standby            240 -       'a take-over and the way back'
+scenario raft  smoke-standby-0.6        300 -       'a leader of 0.6 promotes none'
 scenario raft  smoke-partitions         240 -       'then a lost zone'
 scenario paxos smoke-migration-kills    180 -       '1 to 2 with kills'
 scenario raft  smoke-migration-waits    180 -       '1 to 2 with the waits'
@@ -178,6 +180,7 @@ tool rocksdb         -    throughput short systems=consenso-raft-rocksdb infligh
 tool overload        -    overload --cases=apply,large
 tool distance        -    distance --mbit=100
 tool proxy           -    distance --mbit=100 --sockets --engine=raft
+tool standby         -    standby --rate=100 --seconds=1
 tool compare         -    compare --seeds=1 --seconds=1
 tool dependability   -    dependability --seeds=1 --hours=1
 tool etcd            etcd etcd --warm-up=1 --seconds=1 --rounds=1

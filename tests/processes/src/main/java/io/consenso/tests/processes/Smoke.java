@@ -34,6 +34,8 @@ import io.consenso.tests.processes.migration.TableMigrationScenario;
 import io.consenso.tests.processes.overload.OverloadScenario;
 import io.consenso.tests.processes.partitions.PartitionsScenario;
 import io.consenso.tests.processes.partitions.PartitionsUpgradeScenario;
+import io.consenso.tests.processes.standby.ReleasedLeaderScenario;
+import io.consenso.tests.processes.standby.TakeOverScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +140,9 @@ public final class Smoke implements Callable<Integer> {
                 new ArchiveScenario(),
                 new PartitionsUpgradeScenario("0.6"),
                 new PartitionsUpgradeScenario("0.5"),
-                new PartitionsUpgradeScenario("0.4"));
+                new PartitionsUpgradeScenario("0.4"),
+                new TakeOverScenario(),
+                new ReleasedLeaderScenario());
     }
 
     private List<Scenario> scenarios() {

@@ -47,13 +47,18 @@ public final class SlowLink implements AutoCloseable {
 
     /** Creates a link that also delays each direction by this time. */
     public SlowLink(int target, long bytesPerSecond, Duration delay) throws IOException {
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target, bytesPerSecond, delay);
+    }
+
+    /** Creates a link with a delay that listens at this address. */
+    public SlowLink(InetSocketAddress listen, int target, long bytesPerSecond, Duration delay) throws IOException {
         delayNanos = delay.toNanos();
         // A long, fast link needs larger reads: a twentieth of the bytes under way.
         bufferBytes = (int) Math.max(BUFFER_BYTES, delayNanos / 1e9 * bytesPerSecond / 20);
         this.target = target;
         this.bytesPerSecond = bytesPerSecond;
         listener.setReceiveBufferSize(bufferBytes);
-        listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        listener.bind(listen);
         start(this::accept);
     }
 
@@ -133,8 +138,8 @@ public final class SlowLink implements AutoCloseable {
         }
     }
 
-    /** Closes all connections, and also new ones until {@link #reconnect} is called. */
-    void disconnect() throws IOException {
+    /** Closes all connections, and also new ones until {@link #reconnect} is called. Drops the delayed data. */
+    public void disconnect() throws IOException {
         isDisconnected = true;
         cut();
     }
