@@ -1,0 +1,129 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.standbytrial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.StoredGroup;
+import io.consenso.runtime.SurvivingReplica;
+import io.consenso.spi.Storage;
+import io.consenso.testkit.simulation.SimulatedNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Does in the surviving site what {@code consenso take-over} does, with the choice of its {@code RecoveryPlan}. */
+final class TakeOver {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Comparator<SurvivingReplica.Report> RECENCY = Comparator.<SurvivingReplica.Report>comparingLong(
+                    copy -> copy.last().epoch())
+            .thenComparingLong(copy -> copy.last().index() - copy.missing())
+            .thenComparing(TakeOver::isMember)
+            .thenComparing(SurvivingReplica.Report::self);
+
+    private final Sites sites;
+    private final List<PeerId> site;
+    private final Map<PeerId, String> applied = new HashMap<>();
+
+    private interface Command<T> {
+        T run(SurvivingReplica replica) throws IOException;
+    }
+
+    TakeOver(Sites sites, List<PeerId> site) {
+        this.sites = sites;
+        this.site = site;
+    }
+
+    /**
+     * Stops the site, and leaves it stopped. Returns what the chosen copy had applied. Returns empty and changes nothing
+     * if the site has a majority, or no usable copy.
+     */
+    Optional<String> run() {
+        site.forEach(this::stop);
+        List<SurvivingReplica.Report> copies = site.stream()
+                .flatMap(peer -> offline(peer, SurvivingReplica::check).stream())
+                .toList();
+        Optional<SurvivingReplica.Report> newest = copies.stream()
+                .filter(copy -> copies.stream().allMatch(other -> covers(copy, other)))
+                .max(RECENCY);
+        if (newest.isPresent() && hasMajority(newest.get().members(), copies)) {
+            sites.note("survivors with a majority");
+            return Optional.empty();
+        } else if (newest.filter(TakeOver::isMember).isEmpty()) {
+            sites.note("no usable copy");
+            return Optional.empty();
+        }
+        PeerId chosen = newest.orElseThrow().self();
+        assertThat(offline(chosen, replica -> replica.takeOver("alice"))).isPresent();
+        site.stream().filter(peer -> !peer.equals(chosen)).forEach(peer -> sites.cluster.node(peer).disk().wipe());
+        return Optional.of(applied.getOrDefault(chosen, ""));
+    }
+
+    private void stop(PeerId peer) {
+        sites.stopped.add(peer);
+        if (sites.cluster.replica(peer).isPresent()) {
+            applied.put(peer, Clients.stateOf(sites, peer));
+            sites.cluster.await(
+                    sites.cluster.call(peer, replica -> {
+                        replica.close();
+                        return CompletableFuture.completedFuture(true);
+                    }),
+                    LIMIT);
+        }
+        sites.cluster.node(peer).kill();
+    }
+
+    private static boolean isMember(SurvivingReplica.Report copy) {
+        return copy.refusal().isEmpty();
+    }
+
+    private static boolean covers(SurvivingReplica.Report copy, SurvivingReplica.Report other) {
+        return (copy.missing() == 0 ? copy.last().index() : copy.committedIndex()) >= other.committedIndex();
+    }
+
+    private static boolean hasMajority(Membership members, List<SurvivingReplica.Report> copies) {
+        List<PeerId> usable = copies.stream()
+                .filter(TakeOver::isMember)
+                .map(SurvivingReplica.Report::self)
+                .toList();
+        return Stream.concat(
+                        Stream.of(members.voters()),
+                        members.change().filter(Membership.Change::isDecided).map(Membership.Change::voters).stream())
+                .allMatch(voters -> 2 * voters.stream().filter(usable::contains).count() > voters.size());
+    }
+
+    /** Runs a command on the data of a stopped node. Returns empty if the node has never been a member. */
+    private <T> Optional<T> offline(PeerId peer, Command<T> command) {
+        SimulatedNode node = sites.cluster.node(peer);
+        node.program(started -> {});
+        node.restart();
+        Optional<T> result =
+                sites.cluster.await(node.call(() -> CompletableFuture.completedFuture(open(node, command))), LIMIT);
+        node.kill();
+        sites.cluster.forgetReplacement(peer);
+        return result;
+    }
+
+    private <T> Optional<T> open(SimulatedNode node, Command<T> command) {
+        Storage storage = node.storage();
+        try (Node opened = Node.start(node.transport(), self -> storage, node.host())) {
+            StoredGroup stored = new StoredGroup(storage, sites.cluster.name());
+            return Optional.of(command.run(stored.survivorWithoutAsking(opened, sites.engine)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (IllegalStateException e) {
+            assertThat(e).hasMessageContaining("has never been a member");
+            return Optional.empty();
+        }
+    }
+}
