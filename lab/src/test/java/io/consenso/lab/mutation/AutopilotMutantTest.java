@@ -11,7 +11,7 @@ final class AutopilotMutantTest extends MutantTest {
             "silence-removes",
             "A wanted member that is silent stays.",
             "consensus-api/MembershipReconciler.java",
-            "!wanted.contains(peer) && !peerHealth.isHealthy(peer)",
+            "isSurplus(peer) && !peerHealth.isHealthy(peer)",
             "!peerHealth.isHealthy(peer)");
 
     AutopilotMutantTest() {
