@@ -51,7 +51,9 @@ final class Clients {
     }
 
     void nextHistoryInherits(String state) {
-        sites.cluster.peers().forEach(peer -> sites.history(peer).ifPresent(old -> longest.putIfAbsent(old, inherited)));
+        sites.cluster
+                .peers()
+                .forEach(peer -> sites.history(peer).ifPresent(old -> longest.putIfAbsent(old, inherited)));
         inherited = state;
     }
 
@@ -73,9 +75,16 @@ final class Clients {
                 : sites.cluster.propose(via, RegisterMachine.append(KEY, tag));
         var unused = answer.whenComplete((reply, failure) -> {
             if (failure == null) {
-                replica.orElseThrow().identity().ifPresentOrElse(
-                        history -> check(via, history, before.getOrDefault(history, inheritedBefore), tag, reply.toUtf8()),
-                        () -> mistakes.add(via + " has replied without a history"));
+                replica.orElseThrow()
+                        .identity()
+                        .ifPresentOrElse(
+                                history -> check(
+                                        via,
+                                        history,
+                                        before.getOrDefault(history, inheritedBefore),
+                                        tag,
+                                        reply.toUtf8()),
+                                () -> mistakes.add(via + " has replied without a history"));
             } else if (failure instanceof ConsensusException known && !known.mayBeApplied()) {
                 refused.add(tag);
             }
@@ -87,7 +96,9 @@ final class Clients {
         String known = longest.getOrDefault(history, before);
         if (mustBeSilent.test(via)) {
             mistakes.add(via + " has replied, although its history has ended");
-        } else if (!reply.startsWith(before) || !reply.endsWith(tag) || !(reply.startsWith(known) || known.startsWith(reply))) {
+        } else if (!reply.startsWith(before)
+                || !reply.endsWith(tag)
+                || !(reply.startsWith(known) || known.startsWith(reply))) {
             mistakes.add(via + " has replied " + reply + " to '" + tag + "' after " + before + ", beside " + known);
         }
         longest.put(history, reply.length() > known.length() ? reply : known);

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.ArchiveStore;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,13 +21,26 @@ final class SiteArchive {
     final Set<PeerId> cutOff = new HashSet<>();
     boolean isFailing;
     private final MemoryArchiveStore store = new MemoryArchiveStore();
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private long stallEndNanos;
+
+    SiteArchive(Simulation simulation) {
+        this.simulation = simulation;
+        random = simulation.random("archive");
+    }
+
+    /** Answers no call for this time. */
+    void stall(Duration length) {
+        stallEndNanos = simulation.now() + length.toNanos();
+    }
 
     /** Returns how many histories are recorded as ended. */
     int endedHistories() {
         return store.keys("/ended").size();
     }
 
-    ArchiveStore seenBy(SimulatedNode node, RandomGenerator random) {
+    ArchiveStore seenBy(SimulatedNode node) {
         return new ArchiveStore() {
             @Override
             public void put(String key, Bytes content) throws IOException {
@@ -54,7 +68,8 @@ final class SiteArchive {
             }
 
             private void reach() throws IOException {
-                node.takes(Duration.ofMillis(1L << random.nextInt(isFailing ? 11 : 4)));
+                node.takes(Duration.ofMillis(1L << random.nextInt(isFailing ? 11 : 4))
+                        .plusNanos(Math.max(0, stallEndNanos - simulation.now())));
                 if (cutOff.contains(node.peer()) || (isFailing && random.nextBoolean())) {
                     throw new IOException("the archive is unreachable");
                 }

@@ -47,16 +47,21 @@ final class SiteFaults {
             case 4 -> cut("cut between the sites", (from, to) -> site.contains(from) != site.contains(to));
             case 5 -> cut("one-way cut", (from, to) -> site.contains(from) && to.equals(other));
             case 6 ->
-                cut("cut within a site", (from, to) -> site.containsAll(List.of(from, to)) && (from.equals(peer) || to.equals(peer)));
+                cut(
+                        "cut within a site",
+                        (from, to) -> site.containsAll(List.of(from, to)) && (from.equals(peer) || to.equals(peer)));
             case 7 -> degrade("lossy links", peer, link -> link.withLoss(0.3));
-            case 8 -> degrade("slow links", peer, link -> link.withDelay(Duration.ofMillis(300), Duration.ofMillis(100)));
+            case 8 ->
+                degrade("slow links", peer, link -> link.withDelay(Duration.ofMillis(300), Duration.ofMillis(100)));
             case 9 -> {
                 sites.withoutList.add(peer);
                 until("failing list", () -> sites.withoutList.remove(peer));
             }
             case 10 -> {
-                sites.archive.isFailing = true;
-                until(sites.hasArchive ? "failing archive" : "no fault", () -> sites.archive.isFailing = false);
+                if (sites.hasArchive) {
+                    sites.archive.isFailing = true;
+                    until("failing archive", () -> sites.archive.isFailing = false);
+                }
             }
             case 11 -> {
                 network.reset(peer, other);
@@ -69,7 +74,8 @@ final class SiteFaults {
     private void loseDisk(PeerId peer, Disks disks, boolean isStandby) {
         boolean isWhole = sites.cluster.peers().stream()
                 .allMatch(any -> sites.settledMembers(any)
-                        .filter(members -> members.voters().size() >= 3 && members.members().size() == 6)
+                        .filter(members -> members.voters().size() >= 3
+                                && members.members().size() == 6)
                         .isPresent());
         if ((disks != Disks.NONE && isWhole) || (disks == Disks.ONE_OR_ANY_STANDBY && isStandby)) {
             sites.cluster.loseDisk(peer);

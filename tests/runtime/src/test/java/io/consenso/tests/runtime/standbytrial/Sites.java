@@ -36,7 +36,7 @@ final class Sites {
     final SimulatedCluster<RegisterMachine> cluster;
     final List<PeerId> first;
     final List<PeerId> second;
-    final SiteArchive archive = new SiteArchive();
+    final SiteArchive archive;
     final boolean hasArchive;
 
     /** The nodes that cannot read their list. */
@@ -58,6 +58,7 @@ final class Sites {
     Sites(Simulation simulation, Protocol protocol, Map<String, Long> cases) {
         this.simulation = simulation;
         this.cases = cases;
+        archive = new SiteArchive(simulation);
         random = simulation.random("sites");
         engine = protocol.engine(Protocol.ELECTION_TIMEOUT);
         cluster = SimulatedCluster.of(simulation, engine, 6, RegisterMachine::new);
@@ -76,8 +77,7 @@ final class Sites {
             options.sleepAfter(Duration.ofSeconds(2));
         }
         cluster.autopilot(peer -> () -> read(peer), peer -> AutopilotOptions.defaults())
-                .options(peer -> (hasArchive ? options.archive(archive.seenBy(cluster.node(peer), random)) : options)
-                        .build());
+                .options(peer -> (hasArchive ? options.archive(archive.seenBy(cluster.node(peer))) : options).build());
         LinkOptions far = LinkOptions.reliable().withDelay(Duration.ofMillis(40), Duration.ofMillis(1));
         for (PeerId one : first) {
             for (PeerId other : second) {
@@ -182,7 +182,9 @@ final class Sites {
     String describe() {
         StringBuilder text = new StringBuilder("at " + Duration.ofNanos(simulation.now()) + ", " + cluster.describe());
         for (PeerId peer : cluster.peers()) {
-            cluster.replica(peer).flatMap(Replica::advice).ifPresent(advice -> text.append("\n" + peer + ": " + advice));
+            cluster.replica(peer)
+                    .flatMap(Replica::advice)
+                    .ifPresent(advice -> text.append("\n" + peer + ": " + advice));
         }
         return text.toString();
     }

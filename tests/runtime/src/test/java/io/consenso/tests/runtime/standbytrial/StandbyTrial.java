@@ -67,7 +67,8 @@ final class StandbyTrial {
                 new StandbyTrial(sites).run();
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(
-                        protocol + " with -Dconsenso.seed=" + seed + ": " + e.getMessage() + "\n" + sites.describe(), e);
+                        protocol + " with -Dconsenso.seed=" + seed + ": " + e.getMessage() + "\n" + sites.describe(),
+                        e);
             }
         }
     }
@@ -125,7 +126,8 @@ final class StandbyTrial {
         }
         suffer(4_000, SiteFaults.Disks.NONE);
         // A real transport closes such connections after its idle timeout.
-        sites.first.forEach(one -> sites.second.forEach(other -> sites.simulation.network().reset(one, other)));
+        sites.first.forEach(
+                one -> sites.second.forEach(other -> sites.simulation.network().reset(one, other)));
         live = sites.otherThan(lost);
         Optional<String> inherited = new TakeOver(sites, live).run();
         if (inherited.isEmpty()) {
@@ -158,6 +160,7 @@ final class StandbyTrial {
         }
         if (hasCrashed && sites.draws(2, "start that can ask")) {
             faults.cutSites(hasOnlyArchive);
+            delayAnswersTo(lost);
             clients.requireSilenceOf(former::contains);
         }
         sites.start(lost);
@@ -174,6 +177,13 @@ final class StandbyTrial {
         faults.cutSites(false);
         await("the stop of the former members", STOP_MILLIS, () -> lost.stream().noneMatch(this::isUninformedMember));
         clients.requireSilenceOf(informed::contains);
+    }
+
+    /** The answers come within the 3 s for which a start waits, but often after the site has elected a leader. */
+    private void delayAnswersTo(List<PeerId> lost) {
+        Duration delay = Duration.ofMillis(2_500);
+        live.forEach(from -> lost.forEach(to -> sites.simulation.network().clog(from, to, delay)));
+        sites.archive.stall(delay);
     }
 
     private boolean leads(PeerId peer) {
@@ -221,7 +231,8 @@ final class StandbyTrial {
         sites.simulation.run(Duration.ofSeconds(1));
         cluster.awaitConverged(Duration.ofMillis(SETTLE_MILLIS));
         String state = Clients.stateOf(sites, live.get(0));
-        assertThat(cluster.peers()).allMatch(peer -> Clients.stateOf(sites, peer).equals(state), "has " + state);
+        assertThat(cluster.peers())
+                .allMatch(peer -> Clients.stateOf(sites, peer).equals(state), "has " + state);
         clients.checkFinal(sites.history(live.get(0)).orElseThrow(), state);
         assertThat(mistakes).isEmpty();
     }
@@ -278,8 +289,9 @@ final class StandbyTrial {
     }
 
     private void onHalt(PeerId peer, Throwable cause) {
-        if (former.contains(peer) && Stream.iterate(cause, any -> any != null, Throwable::getCause)
-                .anyMatch(any -> String.valueOf(any.getMessage()).contains(ENDED))) {
+        if (former.contains(peer)
+                && Stream.iterate(cause, any -> any != null, Throwable::getCause)
+                        .anyMatch(any -> String.valueOf(any.getMessage()).contains(ENDED))) {
             informed.add(peer);
         } else {
             mistakes.add(peer + " has halted: " + cause + ", " + cause.getCause());

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Runs {@link StandbyTrial}. The properties {@code consenso.seed} and {@code consenso.seeds} select other seeds. */
 @Tag("slow")
@@ -24,18 +25,20 @@ class StandbyTrialTest extends EngineTest {
     @Test
     void movesLoseNothingAndTakeOversStopTheOldSite() {
         long first = Long.getLong("consenso.seed", 1);
-        int seeds = Integer.getInteger("consenso.seeds", Long.getLong("consenso.seed") == null ? Seeds.share(SEEDS) : 1);
+        int seeds =
+                Integer.getInteger("consenso.seeds", Long.getLong("consenso.seed") == null ? Seeds.share(SEEDS) : 1);
         Map<String, Long> cases = new TreeMap<>();
         List<String> failures = new ArrayList<>();
         for (long seed = first; seed < first + seeds; seed++) {
             try {
                 StandbyTrial.run(protocol, seed, cases);
             } catch (AssertionError e) {
-                e.printStackTrace(System.out);
+                LoggerFactory.getLogger(StandbyTrialTest.class).error("seed {} has failed", seed, e);
                 failures.add(String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
             }
         }
-        System.out.println(protocol + ", " + seeds + " seeds from " + first + ", " + failures.size() + " failed: " + cases);
+        System.out.println(
+                protocol + ", " + seeds + " seeds from " + first + ", " + failures.size() + " failed: " + cases);
         assertThat(failures).isEmpty();
         assertThat(cases).containsKey("reply");
         if (seeds >= SEEDS_FOR_ALL_CASES) {

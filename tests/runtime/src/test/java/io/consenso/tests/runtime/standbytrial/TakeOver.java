@@ -25,11 +25,12 @@ import java.util.stream.Stream;
 /** Does in the surviving site what {@code consenso take-over} does, with the choice of its {@code RecoveryPlan}. */
 final class TakeOver {
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final Comparator<SurvivingReplica.Report> RECENCY = Comparator.<SurvivingReplica.Report>comparingLong(
-                    copy -> copy.last().epoch())
-            .thenComparingLong(copy -> copy.last().index() - copy.missing())
-            .thenComparing(TakeOver::isMember)
-            .thenComparing(SurvivingReplica.Report::self);
+    private static final Comparator<SurvivingReplica.Report> RECENCY =
+            Comparator.<SurvivingReplica.Report>comparingLong(
+                            copy -> copy.last().epoch())
+                    .thenComparingLong(copy -> copy.last().index() - copy.missing())
+                    .thenComparing(TakeOver::isMember)
+                    .thenComparing(SurvivingReplica.Report::self);
 
     private final Sites sites;
     private final List<PeerId> site;
@@ -65,7 +66,9 @@ final class TakeOver {
         }
         PeerId chosen = newest.orElseThrow().self();
         assertThat(offline(chosen, replica -> replica.takeOver("alice"))).isPresent();
-        site.stream().filter(peer -> !peer.equals(chosen)).forEach(peer -> sites.cluster.node(peer).disk().wipe());
+        site.stream()
+                .filter(peer -> !peer.equals(chosen))
+                .forEach(peer -> sites.cluster.node(peer).disk().wipe());
         return Optional.of(applied.getOrDefault(chosen, ""));
     }
 
