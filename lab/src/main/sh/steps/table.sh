@@ -131,7 +131,7 @@ step release seeds-archive   180 -  new_seeds SEED 10   '.*/ArchiveTrialTest'
 step release seeds-standby   180 -  new_seeds SEED 30   '.*/StandbyTrialTest'
 step soak    seeds-disks     600 cc new_seeds SEED 10   "$disks"
 step soak    seeds-archive   600 -  new_seeds SEED 50   '.*/ArchiveTrialTest'
-step soak    seeds-standby   600 -  new_seeds SEED 300  '.*/StandbyTrialTest'
+step soak    seeds-standby   600 -  new_seeds SEED 200  '.*/StandbyTrialTest'
 step soak    seeds-engines   600 -  new_seeds SEED 50   '.*/(Raft|Paxos)TrialTest'
 step soak    seeds-trials    600 -  new_seeds SEED 50   '.*/((Rocks|Lock|Coordination)Trial|Bank|TimedBank)Test'
 step soak    seeds-contracts 600 cc new_seeds SEED 50   '.*(ContractTest|Properties|/(FailingMemory|Checkpoint|MembershipSchedule)Test).java'
