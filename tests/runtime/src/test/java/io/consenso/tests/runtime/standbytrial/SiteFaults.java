@@ -117,7 +117,8 @@ final class SiteFaults {
                         || cuts.stream().anyMatch(links -> links.test(from, to));
                 if (from.equals(to) || isCut == network.isCut(from, to)) {
                     continue;
-                } else if (isCut) {
+                }
+                if (isCut) {
                     network.cutOneWay(from, to);
                 } else {
                     network.healOneWay(from, to);
