@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.StartChecks;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Continuation;
@@ -30,23 +31,25 @@ import java.util.stream.Stream;
  * also record it in the archive. Only a learner can take over while the voters have a majority. So a leader asks each learner
  * that it has not heard since their connection began. That is needed even if the group sleeps and sends no heartbeats.
  *
- * <p>After its start, a member serves only when the learners and the archive have answered, or after three seconds. If
- * it waited longer, the loss of the second site would stop the first.
+ * <p>After its start, a member serves only when the learners and the archive have answered, or when it has known a leader
+ * for three seconds. If it waited longer, the loss of the second site would stop the first.
  */
 public final class HistoryFence extends LoopTask {
     /** How often a replica asks whether its history has ended. */
-    public static final long INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private static final long START_NANOS_MAX = Duration.ofSeconds(3).toNanos();
-    private static final long START_INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
 
     private final ReplicaLog log;
     private final JoinHandshake handshake;
     private final List<Holds.Hold> holds;
-    private final long servesAtNanos;
+    private final Backoff questions = new Backoff(Duration.ofMillis(250), INTERVAL);
+    private final boolean awaitsLearners;
     private boolean awaitsArchive;
     private boolean isHolding;
-    private long askAtNanos = Long.MIN_VALUE;
+
+    /** No hold lasts beyond this time. It is open until a leader is known, and past once a hold has ended. */
+    private long servesAtNanos = NEVER;
 
     public HistoryFence(TaskContext loop, ReplicaLog log, Bootstrap bootstrap) {
         super(loop);
@@ -55,10 +58,10 @@ public final class HistoryFence extends LoopTask {
         holds = Stream.of(Holds.Scope.PROPOSALS, Holds.Scope.READ_INDEX, Holds.Scope.LEASE_READS)
                 .map(scope -> loop.holds().create("the check for a take-over", scope))
                 .toList();
-        servesAtNanos = log.stored().isMember() ? loop.context().host().nanoTime() + START_NANOS_MAX : Long.MIN_VALUE;
+        awaitsLearners = log.stored().isMember();
     }
 
-    /** Makes the start wait for {@link #onArchiveAsked}. Starting thread. */
+    /** Makes the start wait for {@link #onArchiveAsked}. The starting thread may call it too. */
     public void expectArchive() {
         awaitsArchive = true;
     }
@@ -92,7 +95,7 @@ public final class HistoryFence extends LoopTask {
 
     @Override
     protected long wakeAt(long nowNanos) {
-        return Math.min(isHolding ? servesAtNanos : NEVER, asks() ? askAtNanos : NEVER);
+        return Math.min(isHolding ? servesAtNanos : NEVER, asks() ? questions.dueAtNanos() : NEVER);
     }
 
     @Override
@@ -103,9 +106,19 @@ public final class HistoryFence extends LoopTask {
     }
 
     @Override
+    protected void onLeader(Progress before, Progress after) {
+        if (after.leader().isPresent()) {
+            servesAtNanos = Math.min(servesAtNanos, loop.context().host().nanoTime() + START_NANOS_MAX);
+            questions.reset();
+        }
+    }
+
+    @Override
     protected void beforeProposals(long nowNanos) {
-        isHolding =
-                nowNanos < servesAtNanos && (awaitsArchive || !unheardLearners().isEmpty());
+        boolean wasHolding = isHolding;
+        isHolding = nowNanos < servesAtNanos
+                && (awaitsArchive || (awaitsLearners && !unheardLearners().isEmpty()));
+        servesAtNanos = wasHolding && !isHolding ? Long.MIN_VALUE : servesAtNanos;
         for (Holds.Hold hold : holds) {
             hold.set(isHolding);
         }
@@ -113,8 +126,7 @@ public final class HistoryFence extends LoopTask {
 
     @Override
     protected void afterPoll(Progress progress, long nowNanos) {
-        if (nowNanos >= askAtNanos && asks()) {
-            askAtNanos = nowNanos + (isHolding ? START_INTERVAL_NANOS : INTERVAL_NANOS);
+        if (asks() && questions.tryNow(nowNanos)) {
             unheardLearners().forEach(peer -> handshake.sendHello(peer, Envelope.ANY_STORAGE));
         }
     }
@@ -136,7 +148,7 @@ public final class HistoryFence extends LoopTask {
         }
     }
 
-    /** Tells the other members, which may reach neither the new history nor the archive. Then halts by throwing. */
+    /** Tells the voters, which may reach neither the new history nor the archive. Then halts by throwing. */
     private void end(Continuation takeOver) {
         log.stored().setEndedBy(takeOver);
         // If this write fails, the replica asks again after its restart.
@@ -145,7 +157,7 @@ public final class HistoryFence extends LoopTask {
                 .setGroupId(loop.context().identity().groupId())
                 .setGroup(GroupConfig.newBuilder().addContinuations(takeOver))
                 .build()));
-        for (PeerId peer : loop.progress().membership().members().keySet()) {
+        for (PeerId peer : loop.progress().membership().voters()) {
             if (!peer.equals(loop.context().self())) {
                 loop.frames().sendToAnyStorage(peer, Envelope.Kind.CONFIG_MISMATCH, notice);
             }

@@ -47,7 +47,7 @@ final class TakeOverRecords {
                 task,
                 loop.context().node().host(),
                 shared.logs,
-                Duration.ofNanos(HistoryFence.INTERVAL_NANOS),
+                HistoryFence.INTERVAL,
                 () -> fence.onArchiveAsked(Optional.empty()));
         if (identity().isPresent()) {
             fence.expectArchive();
@@ -62,7 +62,7 @@ final class TakeOverRecords {
         if (!hasAsked) {
             return identity().isPresent() ? job.beginsAt(nowNanos) : LoopTask.NEVER;
         } else if (loop.progress().commitIndex() > askedAtIndex) {
-            return job.beginsAt(askedAtNanos + HistoryFence.INTERVAL_NANOS);
+            return job.beginsAt(askedAtNanos + HistoryFence.INTERVAL.toNanos());
         }
         return job.beginsAt(loop.isLeader() ? askedAtNanos + IDLE_INTERVAL_NANOS : LoopTask.NEVER);
     }
@@ -70,6 +70,11 @@ final class TakeOverRecords {
     void proceed(long nowNanos) {
         if (nowNanos < dueAt(nowNanos)) {
             return;
+        }
+        // A replica that joins has the id from its invitation. A founder has it from its log, and need not wait.
+        if (!hasAsked && loop.appliedState().identity().groupId() == 0) {
+            fence.expectArchive();
+            fence.announce();
         }
         hasAsked = true;
         askedAtNanos = nowNanos;

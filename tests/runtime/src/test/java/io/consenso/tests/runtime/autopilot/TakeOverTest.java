@@ -130,7 +130,7 @@ class TakeOverTest extends SitesTest {
         boot(1, 2, 3);
         long began = simulation.now();
         propose(n(1), "alone");
-        assertThat(Duration.ofNanos(simulation.now() - began)).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(4));
+        assertThat(Duration.ofNanos(simulation.now() - began)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
     }
 
     @Test
@@ -143,5 +143,20 @@ class TakeOverTest extends SitesTest {
         simulation.run(LONG.multipliedBy(2));
         propose(n(1), "goes on");
         assertThat(cluster.halted()).isEmpty();
+    }
+
+    @Test
+    void aStandbyThatFailsAfterItsAnswerCausesNoWait() {
+        formSites();
+        FIRST.forEach(cluster::crash);
+        boot(1, 2, 3);
+        PeerId leader = leader();
+        propose(leader, "after the answers");
+        cluster.crash(n(4));
+        simulation.network().reset(leader, n(4));
+        run(100);
+        long began = simulation.now();
+        propose(leader, "at once");
+        assertThat(Duration.ofNanos(simulation.now() - began)).isLessThan(Duration.ofMillis(100));
     }
 }
