@@ -134,6 +134,21 @@ class TakeOverTest extends SitesTest {
     }
 
     @Test
+    void aMemberIsNotReadyWhileItWaitsForALearner() {
+        options.requestTimeout(Duration.ofSeconds(1));
+        formSites();
+        PeerId follower = leader().equals(n(1)) ? n(2) : n(1);
+        cluster.crash(n(6));
+        cluster.crash(follower);
+        cluster.restart(follower);
+        run(1);
+        runUntil(() -> replica(follower).health().isReady());
+        CompletableFuture<Bytes> answer = ask(follower);
+        runUntil(answer::isDone);
+        assertThat(answer).isCompleted();
+    }
+
+    @Test
     void aRecoveryThatIsNoTakeOverStopsNobody() {
         options.archive(new MemoryArchiveStore());
         formSites();
