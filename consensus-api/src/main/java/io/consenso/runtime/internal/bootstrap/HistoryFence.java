@@ -12,6 +12,7 @@ import io.consenso.runtime.internal.core.log.StartChecks;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.node.HealthProblems;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Continuation;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
  * also record it in the archive. Only a learner can take over while the voters have a majority. So a leader asks each learner
  * that it has not heard since their connection began. That is needed even if the group sleeps and sends no heartbeats.
  *
- * <p>After its start, a member serves only when the learners and the archive have answered, or when it has known a leader
+ * <p>After its start, a member is ready and serves only when the learners and the archive have answered, or when it has known a leader
  * for three seconds. If it waited longer, the loss of the second site would stop the first.
  */
 public final class HistoryFence extends LoopTask {
@@ -48,7 +49,7 @@ public final class HistoryFence extends LoopTask {
     private boolean awaitsArchive;
     private boolean isHolding;
 
-    /** No hold lasts beyond this time. It is open until a leader is known, and past once a hold has ended. */
+    /** No hold lasts beyond this time. It is open until a leader is known, and past once this replica serves. */
     private long servesAtNanos = NEVER;
 
     public HistoryFence(TaskContext loop, ReplicaLog log, Bootstrap bootstrap) {
@@ -115,12 +116,21 @@ public final class HistoryFence extends LoopTask {
 
     @Override
     protected void beforeProposals(long nowNanos) {
-        boolean wasHolding = isHolding;
-        isHolding = nowNanos < servesAtNanos
-                && (awaitsArchive || (awaitsLearners && !unheardLearners().isEmpty()));
-        servesAtNanos = wasHolding && !isHolding ? Long.MIN_VALUE : servesAtNanos;
-        for (Holds.Hold hold : holds) {
-            hold.set(isHolding);
+        boolean waits =
+                nowNanos < servesAtNanos && (awaitsArchive || (awaitsLearners && !unheardLearners().isEmpty()));
+        if (waits != isHolding) {
+            isHolding = waits;
+            holds.forEach(hold -> hold.set(waits));
+            HealthProblems problems = loop.context().problems();
+            if (waits) {
+                problems.report(HealthProblems.Kind.CHECKS_FOR_TAKE_OVER, "checks for a take-over");
+            } else {
+                problems.clear(HealthProblems.Kind.CHECKS_FOR_TAKE_OVER);
+            }
+        }
+        if (!waits && loop.progress().leader().isPresent()) {
+            // It serves now, so a learner that is added later must not interrupt that.
+            servesAtNanos = Long.MIN_VALUE;
         }
     }
 

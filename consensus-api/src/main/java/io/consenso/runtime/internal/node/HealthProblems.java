@@ -39,6 +39,7 @@ public final class HealthProblems {
     /** What fails. The duration exceeds the longest pause between two attempts. */
     public enum Kind {
         ENTRIES_DO_NOT_ARRIVE(Effect.STOPS, 10),
+        CHECKS_FOR_TAKE_OVER(Effect.STOPS, Integer.MAX_VALUE),
         FRAME_TOO_LONG(Effect.WARNS, 10),
         CONNECTION_REFUSED(Effect.WARNS, 30),
         SNAPSHOT_FAILS(Effect.WARNS, 3_600),
