@@ -5,8 +5,10 @@ package io.consenso.cli;
 import static io.consenso.cli.PartitionedNodes.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
@@ -22,7 +24,9 @@ import io.consenso.spi.ArchiveStore;
 import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.tests.fixtures.FreePorts;
+import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
+import io.consenso.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -59,6 +64,7 @@ class TakeOverCommandTest {
             ReplicaOptions.builder().servesClients(true).requestTimeout(Duration.ofMinutes(1));
     private EngineFactory<?> engine = Raft.engine();
     private List<String> groups = List.of("orders");
+    private Optional<Path> tls = Optional.empty();
 
     private record Running(Node node, List<Autopilot> autopilots) {}
 
@@ -198,6 +204,27 @@ class TakeOverCommandTest {
         assertThat(takeOver(0, "de", " --yes --archive " + archive).get(0)).contains("continues on e", "Done.");
     }
 
+    /** The new site has the lower ids, which usually dial, and its list does not name the old one. */
+    @Test
+    void theOldSiteStopsWithTlsToo() throws IOException, InterruptedException {
+        Path keys = directory.resolve("tls");
+        Process certificates =
+                new ProcessBuilder("../examples/certificates", keys.toString(), "a", "b", "e", "f").start();
+        assumeTrue(certificates.waitFor() == 0, "needs openssl");
+        tls = Optional.of(keys);
+        found("ef", "ab");
+        write("1", "ab");
+        stop("abef");
+
+        takeOver(0, "ab", " --yes");
+        found("ab", "");
+        start("ef", list("ef", "ab"));
+        CompletableFuture<Bytes> early = replicas("e").get(0).propose(Bytes.ofUtf8("spent twice"));
+        awaitEnd("ef");
+        assertThatThrownBy(early::join).hasCauseInstanceOf(ConsensusException.class);
+        assertState("ab", "1\n");
+    }
+
     @Test
     void wrongOptionsAreExplained() throws IOException {
         found("a", "de");
@@ -263,7 +290,9 @@ class TakeOverCommandTest {
 
     private void start(String ids, String list) throws IOException {
         for (String id : each(ids)) {
-            Node node = Node.start(NettyTransport.bind(PeerId.of(id), list), RocksStorage.at(directory.resolve(id)));
+            NettyOptions.Builder network = NettyOptions.builder(PeerId.of(id), list);
+            tls.ifPresent(keys -> network.tls(TlsOptions.in(keys.resolve(id))));
+            Node node = Node.start(NettyTransport.bind(network.build()), RocksStorage.at(directory.resolve(id)));
             List<Autopilot> autopilots = new ArrayList<>();
             running.put(id, new Running(node, autopilots));
             for (String group : groups) {
@@ -370,7 +399,8 @@ class TakeOverCommandTest {
     }
 
     private String command(String id, String peers) {
-        return "take-over --data " + directory.resolve(id) + " --peers " + list(peers, "");
+        return "take-over --data " + directory.resolve(id) + " --peers " + list(peers, "")
+                + tls.map(keys -> " --tls " + keys.resolve(id)).orElse("");
     }
 
     /** Runs the command on all these nodes at the same time. */
