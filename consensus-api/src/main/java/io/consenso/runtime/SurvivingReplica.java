@@ -385,6 +385,7 @@ public final class SurvivingReplica {
                 .filter(peer -> !peer.equals(node.self()))
                 .forEach(peer -> continuation.addLost(peer.value()));
         if (isTakeOver) {
+            continuation.setUncertainEntries(Math.max(0, report.last().index() - report.committedIndex()));
             continuation.addEndedHistories(stored.state().group().orElseThrow().getContinuationsList().stream()
                     .map(Continuation::getStorageId)
                     .reduce(0L, (earlier, later) -> later));

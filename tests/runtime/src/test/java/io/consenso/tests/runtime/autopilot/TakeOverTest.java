@@ -174,4 +174,26 @@ class TakeOverTest extends SitesTest {
         propose(leader, "at once");
         assertThat(Duration.ofNanos(simulation.now() - began)).isLessThan(Duration.ofMillis(100));
     }
+
+    @Test
+    void theAdviceCoversACommandInWhosePlaceTheStandbyHasAnEntryOfADeposedLeader() {
+        formSites();
+        PeerId deposed = leader();
+        PeerId other = FIRST.stream().filter(peer -> !peer.equals(deposed)).findFirst().orElseThrow();
+        propose(deposed, "opens a session");
+        simulation.network().partition(List.of(deposed, n(4), n(5), n(6)));
+        for (int i = 0; i < 10; i++) {
+            var unused = send(deposed, "never committed");
+            run(20);
+        }
+        propose(other, "acknowledged");
+        long index = cluster.status(other).appliedIndex();
+        FIRST.forEach(cluster::crash);
+        simulation.network().heal();
+        continueInSecondSite(true);
+        assertFirstSiteServesNothingAfterItsStart();
+
+        String since = cluster.halted().get(other).getMessage().replaceFirst("(?s).*--since (\\d+).*", "$1");
+        assertThat(Long.parseLong(since)).isLessThanOrEqualTo(index);
+    }
 }
