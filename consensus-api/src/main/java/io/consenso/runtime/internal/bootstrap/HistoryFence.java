@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  *
  * <p>The members of the new history have the take-over in their configuration, so each of their hellos shows it. They
  * also record it in the archive. Only a learner can take over while the voters have a majority. So a leader asks each learner
- * that it has not heard since their connection began. That is needed even if the group sleeps and sends no heartbeats.
+ * that it has not heard since their connection began, even if the group sleeps. So does a member that knows no leader.
  *
  * <p>After its start, a member is ready and serves only when the learners and the archive have answered, or when it has known a leader
  * for three seconds. If it waited longer, the loss of the second site would stop the first.
@@ -86,7 +86,8 @@ public final class HistoryFence extends LoopTask {
     }
 
     private boolean asks() {
-        return (isHolding || loop.isLeader()) && !unheardLearners().isEmpty();
+        boolean follows = !loop.isLeader() && loop.progress().leader().isPresent();
+        return (isHolding || !follows) && !unheardLearners().isEmpty();
     }
 
     @Override
@@ -116,8 +117,8 @@ public final class HistoryFence extends LoopTask {
 
     @Override
     protected void beforeProposals(long nowNanos) {
-        boolean waits =
-                nowNanos < servesAtNanos && (awaitsArchive || (awaitsLearners && !unheardLearners().isEmpty()));
+        boolean waits = nowNanos < servesAtNanos
+                && (awaitsArchive || (awaitsLearners && !unheardLearners().isEmpty()));
         if (waits != isHolding) {
             isHolding = waits;
             holds.forEach(hold -> hold.set(waits));

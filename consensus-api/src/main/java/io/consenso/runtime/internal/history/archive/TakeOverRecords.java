@@ -22,7 +22,7 @@ import java.util.Optional;
  * ended itself. Loop lane only, unless a method says otherwise.
  *
  * <p>Each request costs money. So a member asks at its start, and then in each interval in which it has committed entries.
- * While the group is idle, only the leader asks, once a minute.
+ * Otherwise it asks once a minute, unless it follows a leader.
  */
 final class TakeOverRecords {
     private static final long IDLE_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
@@ -64,7 +64,8 @@ final class TakeOverRecords {
         } else if (loop.progress().commitIndex() > askedAtIndex) {
             return job.beginsAt(askedAtNanos + HistoryFence.INTERVAL.toNanos());
         }
-        return job.beginsAt(loop.isLeader() ? askedAtNanos + IDLE_INTERVAL_NANOS : LoopTask.NEVER);
+        boolean follows = !loop.isLeader() && loop.progress().leader().isPresent();
+        return job.beginsAt(follows ? LoopTask.NEVER : askedAtNanos + IDLE_INTERVAL_NANOS);
     }
 
     void proceed(long nowNanos) {

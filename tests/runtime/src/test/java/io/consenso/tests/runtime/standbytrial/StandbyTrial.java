@@ -165,7 +165,7 @@ final class StandbyTrial {
         }
         sites.start(lost);
         if (hasOnlyArchive) {
-            // Members without a leader commit nothing, so they do not ask the archive.
+            // Members without a leader commit nothing, so they ask the archive only once a minute.
             work(STOP_MILLIS);
             assertThat(lost).as("the former site, which reaches the archive").noneMatch(this::leads);
         } else if (sites.draws(2, "return under faults")) {
