@@ -45,7 +45,6 @@ public final class HistoryFence extends LoopTask {
     private final JoinHandshake handshake;
     private final List<Holds.Hold> holds;
     private final Backoff questions = new Backoff(Duration.ofMillis(250), INTERVAL);
-    private final boolean awaitsLearners;
     private boolean awaitsArchive;
     private boolean isHolding;
 
@@ -59,7 +58,6 @@ public final class HistoryFence extends LoopTask {
         holds = Stream.of(Holds.Scope.PROPOSALS, Holds.Scope.READ_INDEX, Holds.Scope.LEASE_READS)
                 .map(scope -> loop.holds().create("the check for a take-over", scope))
                 .toList();
-        awaitsLearners = log.stored().isMember();
     }
 
     /** Makes the start wait for {@link #onArchiveAsked}. The starting thread may call it too. */
@@ -117,8 +115,8 @@ public final class HistoryFence extends LoopTask {
 
     @Override
     protected void beforeProposals(long nowNanos) {
-        boolean waits = nowNanos < servesAtNanos
-                && (awaitsArchive || (awaitsLearners && !unheardLearners().isEmpty()));
+        boolean waits =
+                nowNanos < servesAtNanos && (awaitsArchive || !unheardLearners().isEmpty());
         if (waits != isHolding) {
             isHolding = waits;
             holds.forEach(hold -> hold.set(waits));
@@ -129,7 +127,7 @@ public final class HistoryFence extends LoopTask {
                 problems.clear(HealthProblems.Kind.CHECKS_FOR_TAKE_OVER);
             }
         }
-        if (!waits && loop.progress().leader().isPresent()) {
+        if (!waits && loop.isMember() && loop.progress().leader().isPresent()) {
             // It serves now, so a learner that is added later must not interrupt that.
             servesAtNanos = Long.MIN_VALUE;
         }

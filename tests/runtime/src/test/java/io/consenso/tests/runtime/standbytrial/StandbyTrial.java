@@ -200,6 +200,8 @@ final class StandbyTrial {
     private void requireRefusalToStart(List<PeerId> lost) {
         faults.cutSites(true);
         sites.archive.cutOff.addAll(lost);
+        // A member halts at once, and its write follows. After a crash in between, it can only ask again.
+        work(100);
         for (PeerId peer : List.copyOf(informed)) {
             cluster.crash(peer);
             long lastIndex = cluster.node(peer).disk().lastIndex();
