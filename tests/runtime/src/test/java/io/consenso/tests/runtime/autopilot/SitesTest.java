@@ -83,7 +83,7 @@ abstract class SitesTest extends PilotedTest {
         assertThat(isDone)
                 .as(() -> cluster.describe()
                         + all.stream()
-                                .map(peer -> cluster.replica(peer).map(replica -> replica.advice()))
+                                .map(peer -> cluster.replica(peer).flatMap(replica -> replica.advice()))
                                 .toList())
                 .isTrue();
     }
