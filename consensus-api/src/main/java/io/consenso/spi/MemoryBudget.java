@@ -224,7 +224,7 @@ public final class MemoryBudget {
         return shares.stream().mapToLong(value).sum();
     }
 
-    /** Its lock guards it and its accounts. */
+    /** Its lock guards all changes of it and its accounts. The volatile fields are also read without the lock. */
     private static final class Share {
         private final long reserve;
         private final Set<Account> modestWaiters = new LinkedHashSet<>();
@@ -232,7 +232,7 @@ public final class MemoryBudget {
         private volatile long bytesMax;
         private volatile long used;
         private volatile long refusals;
-        private long usedByModest;
+        private volatile long usedByModest;
         private long addedBytes;
 
         Share(long bytesMax) {
@@ -255,7 +255,6 @@ public final class MemoryBudget {
         synchronized void add(Account account, long bytes) {
             long before = account.held;
             long after = before + bytes;
-            // First, so that the volatile fields publish it to hasRoom.
             usedByModest += (after <= MODEST_BYTES ? after : 0) - (before <= MODEST_BYTES ? before : 0);
             account.held = after;
             used += bytes;

@@ -111,7 +111,9 @@ public final class BlockedCallbacks {
         /** Odd while a callback runs. */
         private final AtomicLong steps = new AtomicLong();
 
+        @Racy("if the next callback begins during a read, a warning shows the stack of that one")
         private @Nullable Thread thread;
+
         private volatile long suspectedStep;
         private long sampleAtNanos = Long.MIN_VALUE;
 

@@ -34,7 +34,7 @@ public interface AppliedState {
     /** Returns the size of all applied entries since the beginning of the log. */
     long appliedBytes();
 
-    /** Returns the log time, which includes the entry in progress. */
+    /** Returns the log time, which includes the entry in progress. Any thread. */
     long logMillis();
 
     /** Returns how far the lane has come. Any thread. */

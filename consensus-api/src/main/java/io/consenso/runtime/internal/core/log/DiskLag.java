@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.core.log;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
+import io.consenso.internal.calls.Racy;
 
 /**
  * Tells the engine of a leader how long its disk lags: it completes no write, although the other replicas have committed
@@ -15,16 +16,23 @@ import io.consenso.engine.Progress;
  */
 public final class DiskLag {
     private static final long NONE = -1;
+    private static final String HINT = "other threads read it only to name what commands wait for";
 
     private final ReplicaLog log;
     private final long electionTimeoutNanos;
 
+    @Racy(HINT)
     private long lastIndex;
+
+    @Racy(HINT)
     private long commitIndex;
 
     // One entry at a time is timed from its append to its commit.
     private long timedIndex = NONE;
+
+    @Racy(HINT)
     private long timedSince;
+
     private long commitNanos = NONE;
 
     private boolean isLagging;

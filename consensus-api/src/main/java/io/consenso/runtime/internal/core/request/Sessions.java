@@ -62,7 +62,9 @@ public final class Sessions {
     private final TreeSet<Session> holders = new TreeSet<>(BY_USE);
 
     private long next = 1;
-    private long timeMillis;
+
+    /** Other lanes read the log time, so it is volatile. It changes at most once per millisecond. */
+    private volatile long timeMillis;
 
     /** No session and no reply expires before this time. */
     private long checkAtMillis = Long.MIN_VALUE;
@@ -205,7 +207,9 @@ public final class Sessions {
      * number, and passes their ids to {@code onExpired}. Returns the log time.
      */
     public long advanceTo(long stampedMillis, LongConsumer onExpired) {
-        timeMillis = Math.max(timeMillis, stampedMillis);
+        if (stampedMillis > timeMillis) {
+            timeMillis = stampedMillis;
+        }
         if (timeMillis >= checkAtMillis) {
             expire(onExpired);
         }
