@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.feed.Place;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.EntryCodec;

@@ -4,37 +4,37 @@ package io.consenso.runtime.internal.health;
 
 import io.consenso.PeerId;
 import io.consenso.Role;
-import io.consenso.client.LearnerLag;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
-import io.consenso.runtime.internal.outcome.divergence.RunningDigest;
 import io.consenso.runtime.internal.wire.DigestSample;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Measures on the leader how far each learner is behind. It needs no frames and no timer of its own: a learner names its
  * position with each sample of its digest, and when it agrees to sleep.
  */
 public final class LearnerLags extends LoopTask implements EnvelopeFields {
-    private final RunningDigest digest;
+    private final BooleanSupplier hasDigests;
 
     /** Empty unless this replica leads. Guarded by this, but the loop lane reads the keys without the lock. */
     private final Map<PeerId, Backlog> backlogs = new TreeMap<>();
 
-    public LearnerLags(TaskContext loop, RunningDigest digest) {
+    public LearnerLags(TaskContext loop, BooleanSupplier hasDigests) {
         super(loop);
-        this.digest = digest;
+        this.hasDigests = hasDigests;
     }
 
     /** Returns the lags, or none if the version of the group has no digests yet. Any thread. */
     public synchronized List<LearnerLag> read() {
         long now = loop.context().host().nanoTime();
-        return digest.last() == null
+        return !hasDigests.getAsBoolean()
                 ? List.of()
                 : backlogs.entrySet().stream()
                         .map(each -> new LearnerLag(

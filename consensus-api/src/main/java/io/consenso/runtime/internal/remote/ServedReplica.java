@@ -13,7 +13,7 @@ import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
-import io.consenso.client.LearnerLag;
+import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.health.ServingAbility;

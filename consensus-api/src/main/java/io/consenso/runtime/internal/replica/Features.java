@@ -161,7 +161,7 @@ final class Features {
             members = new MembershipChanges(loop, loop.log(), current, bootstrap, versions, repairs::takeOver);
             versionProposals = new VersionProposals(
                     loop, stored, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
-            lags = new LearnerLags(loop, outcomes.digest());
+            lags = new LearnerLags(loop, () -> outcomes.digest().last() != null);
             Pacing pacing = new Pacing(loop, loop.log(), loop.router(), members::isRequested, lags::onPosition);
             tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
             archiver =

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.client;
+package io.consenso.runtime;
 
 import io.consenso.PeerId;
 import java.time.Duration;
