@@ -56,7 +56,7 @@ public final class MappedFuture {
     /** Its callbacks count as those of the request. It is its own first callback, which saves an object. */
     private static final class Converted<B> extends RequestFuture<B> implements BiConsumer<B, Throwable> {
         /** Null once this future is done, so that it does not keep the raw reply in memory. */
-        private @Nullable CompletableFuture<?> request;
+        private volatile @Nullable CompletableFuture<?> request;
 
         void follow(CompletableFuture<?> source) {
             request = source;

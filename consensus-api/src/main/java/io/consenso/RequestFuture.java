@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso;
 
+import io.consenso.internal.race.Racy;
 import io.consenso.internal.stack.StackProbe;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The future of a request, which notes whether the application has added a callback. A future without one can complete
@@ -17,9 +19,14 @@ import java.util.function.BiConsumer;
 @Internal
 @SuppressWarnings("InvalidBlockTag")
 public class RequestFuture<T> extends CompletableFuture<T> {
+    @Racy("it is only a hint")
     private boolean hasCallbacks;
-    private boolean isAddingOwnCallback;
-    private boolean isOfLibrary;
+
+    /** The thread that adds a callback of the library now. */
+    @Racy("a thread only asks whether it finds itself")
+    private @Nullable Thread ownCallbackAdder;
+
+    private volatile boolean isOfLibrary;
 
     public RequestFuture() {}
 
@@ -37,17 +44,17 @@ public class RequestFuture<T> extends CompletableFuture<T> {
         }
     }
 
-    /** Returns whether {@link #markAsOfLibrary} was called. Unlike the note of callbacks, this is reliable. */
+    /** Returns whether {@link #markAsOfLibrary} was called. */
     public static boolean isOfLibrary(CompletableFuture<?> future) {
         return future instanceof RequestFuture<?> request && request.isOfLibrary;
     }
 
-    /** Adds a callback of the library, which never blocks. Call it before the application gets the future. */
+    /** Adds a callback of the library, which never blocks. */
     public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
         if (future instanceof RequestFuture<?> request) {
-            request.isAddingOwnCallback = true;
+            request.ownCallbackAdder = Thread.currentThread();
             var unused = future.whenComplete(action);
-            request.isAddingOwnCallback = false;
+            request.ownCallbackAdder = null;
         } else {
             var unused = future.whenComplete(action);
         }
@@ -78,7 +85,7 @@ public class RequestFuture<T> extends CompletableFuture<T> {
     /** Each method that adds a callback calls this one. */
     @Override
     public final <U> CompletableFuture<U> newIncompleteFuture() {
-        if (!isAddingOwnCallback) {
+        if (!Thread.currentThread().equals(ownCallbackAdder)) {
             noteCallback();
         }
         return new CompletableFuture<>();

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the packages are layered: each imports only packages to its left. */
 class PackageLineTest {
     private static final List<String> LINE = List.of(
+            "io.consenso.internal.race",
             "io.consenso.internal.stack",
             "io.consenso",
             "io.consenso.spi..",

@@ -11,6 +11,7 @@ import io.consenso.PeerId;
 import io.consenso.internal.calls.SlowLog;
 import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.flow.SendQueue;
+import io.consenso.internal.flow.Window;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.ClientCommands;
@@ -113,7 +114,7 @@ final class Commands {
 
         @Override
         public boolean isRenewal() {
-            return isRenewal;
+            return origin.isRenewal();
         }
 
         boolean hasOutcome() {
@@ -185,7 +186,7 @@ final class Commands {
             reopen();
         }
         command.number = versions.nextNumber();
-        if (command.isRenewal) {
+        if (command.isRenewal()) {
             // In the queue of the leader, a renewal cannot pass the commands of its own session.
             unsent.noteRenewal(nowNanos);
         }
@@ -336,7 +337,7 @@ final class Commands {
         for (long sequence = first; sequence < first + batch.size(); sequence++) {
             Pending pending = sent.get(sequence);
             leftNanos = Math.max(leftNanos, pending.deadlineNanos - nowNanos);
-            if (pending.isRenewal) {
+            if (pending.isRenewal()) {
                 commands.setRenewsLease(true);
             }
         }
@@ -474,7 +475,7 @@ final class Commands {
             if (pending.deadlineNanos - nowNanos <= 0) {
                 pending.finish("no reply from the group before the deadline");
                 finishBelow(0, "");
-            } else if (!pending.isRenewal) {
+            } else if (!pending.isRenewal()) {
                 break;
             }
         }

@@ -44,7 +44,7 @@ final class Completions {
 
     /** Ends a request with a value, or with a failure if there is one. Takes effect at {@link #flush}. Client lane. */
     <T> void add(Request<T> request, @Nullable T value, @Nullable Throwable failure) {
-        int bytes = value instanceof Bytes reply && !request.isOfLibrary ? reply.length() : 0;
+        int bytes = value instanceof Bytes reply && !request.isOfLibrary() ? reply.length() : 0;
         if (bytes <= WaitingReplies.SMALL_BYTES || tryHold(request, bytes)) {
             request.setOutcome(value, failure, release);
         } else {
@@ -52,7 +52,7 @@ final class Completions {
                     + WaitingReplies.REMEDY;
             request.setOutcome(null, WaitingReplies.dropped(request.isCommand(), reason), release);
         }
-        (request.isOfLibrary ? finishedOfLibrary : finished).add(request);
+        (request.isOfLibrary() ? finishedOfLibrary : finished).add(request);
     }
 
     private boolean tryHold(Request<?> request, int bytes) {

@@ -3,9 +3,9 @@
 package io.consenso.client;
 
 import io.consenso.ForeignText;
-import io.consenso.RequestFuture;
 import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.Origin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +15,8 @@ import org.slf4j.Logger;
 abstract class Request<T> extends Callback {
     private static final Logger LOG = ForeignText.logger(Client.class);
 
-    final CompletableFuture<T> future = new RequestFuture<>();
-    final boolean isOfLibrary = LibraryCalls.isInside();
-    final boolean isRenewal = isOfLibrary && LibraryCalls.isRenewing();
+    final Origin origin = LibraryCalls.origin();
+    final CompletableFuture<T> future = origin.newFuture();
     final int bytes;
     final long deadlineNanos;
 
@@ -43,6 +42,10 @@ abstract class Request<T> extends Callback {
 
     /** Begins the work. Client lane. */
     abstract void begin(long nowNanos);
+
+    final boolean isOfLibrary() {
+        return origin != Origin.APPLICATION;
+    }
 
     boolean isCommand() {
         return false;

@@ -80,10 +80,10 @@ final class Submissions implements CallbackExecutor.Batch {
                 throw new ConsensusException.TooLarge(
                         "a request of " + request.bytes + " bytes is longer than a frame");
             }
-            if (virtualCallers.tryEnter()) {
+            if (virtualCallers.tryEnter(request.origin)) {
                 admit(request);
             } else {
-                virtualCallers.add(request.bytes, request.future, () -> admit(request));
+                virtualCallers.add(request.bytes, request.future, request.origin, () -> admit(request));
             }
             return true;
         } catch (ConsensusException refusal) {
@@ -101,7 +101,7 @@ final class Submissions implements CallbackExecutor.Batch {
             if (!request.isReleased) {
                 request.holdsPlace = true;
                 pending++;
-                pendingOfLibrary += request.isOfLibrary ? 1 : 0;
+                pendingOfLibrary += request.isOfLibrary() ? 1 : 0;
                 pendingBytes += request.bytes;
             }
             mustWake = !Thread.currentThread().equals(collector) && needsWakeUp();
@@ -141,8 +141,8 @@ final class Submissions implements CallbackExecutor.Batch {
 
     /** Replies that wait behind a callback keep their places. They must not stop the coordination client. */
     private boolean tryReserve(Request<?> request) {
-        return (request.isRenewal && renewals.tryTake(request.future))
-                || (request.isOfLibrary
+        return (request.origin.isRenewal() && renewals.tryTake(request.future))
+                || (request.isOfLibrary()
                         && pendingOfLibrary < pending
                         && pendingOfLibrary < Math.min(LIBRARY_RESERVE, options.pendingMax()));
     }
@@ -198,7 +198,7 @@ final class Submissions implements CallbackExecutor.Batch {
         if (request.holdsPlace) {
             request.holdsPlace = false;
             pending--;
-            pendingOfLibrary -= request.isOfLibrary ? 1 : 0;
+            pendingOfLibrary -= request.isOfLibrary() ? 1 : 0;
             pendingBytes -= request.bytes;
             memory.release(cost(request));
         }

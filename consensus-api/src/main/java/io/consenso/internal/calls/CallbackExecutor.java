@@ -151,9 +151,9 @@ public final class CallbackExecutor {
      * <p>A callback may wait for a request of its own, whose completion is then behind all others. Only half of the workers
      * may wait like that, so the other half always reaches that completion.
      */
-    public void requireRoom() {
+    public void requireRoom(Origin origin) {
         int busy = workers.size() - uncountedWorkers(policy);
-        if (busy >= WORKERS_MAX / 2 && (busy >= WORKERS_MAX || isCallerFannedOut()) && !LibraryCalls.isInside()) {
+        if (busy >= WORKERS_MAX / 2 && (busy >= WORKERS_MAX || isCallerFannedOut()) && origin == Origin.APPLICATION) {
             throw new ConsensusException.Overloaded(blocked.refusal(busy));
         }
     }

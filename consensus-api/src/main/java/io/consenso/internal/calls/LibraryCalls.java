@@ -15,27 +15,20 @@ import org.jspecify.annotations.Nullable;
  * callback delays the renewal of a lease.
  */
 public final class LibraryCalls {
-    /** Set during a call: whether its future has only callbacks of the library. */
-    private static final ThreadLocal<@Nullable Boolean> IS_DIRECT = new ThreadLocal<>();
-
-    private static final ThreadLocal<@Nullable Bytes> RENEWAL = new ThreadLocal<>();
+    /** A call may pass through a wrapper of the application, so its origin cannot be an argument. */
+    private static final ThreadLocal<@Nullable Origin> ORIGIN = new ThreadLocal<>();
 
     private LibraryCalls() {}
 
-    /** Marks the request that the call makes on this thread. */
-    public static <T> CompletableFuture<T> make(Supplier<CompletableFuture<T>> call) {
-        CompletableFuture<T> future = inside(true, call);
-        RequestFuture.markAsOfLibrary(future);
-        return future;
+    /** Returns the origin of a request that this thread makes now. */
+    public static Origin origin() {
+        Origin origin = ORIGIN.get();
+        return origin == null ? Origin.APPLICATION : origin;
     }
 
-    private static <T> CompletableFuture<T> inside(boolean isDirect, Supplier<CompletableFuture<T>> call) {
-        IS_DIRECT.set(isDirect);
-        try {
-            return call.get();
-        } finally {
-            IS_DIRECT.remove();
-        }
+    /** Marks the request that the call makes on this thread. */
+    public static <T> CompletableFuture<T> make(Supplier<CompletableFuture<T>> call) {
+        return inside(origin().isRenewal() ? Origin.RENEWAL : Origin.LIBRARY, call);
     }
 
     /**
@@ -43,7 +36,7 @@ public final class LibraryCalls {
      * query of a remote client also passes the other queries on the replica.
      */
     public static <T> CompletableFuture<T> renew(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
-        return renewing(request, () -> make(() -> call.apply(request)));
+        return inside(Origin.RENEWAL, () -> call.apply(request));
     }
 
     /**
@@ -51,51 +44,21 @@ public final class LibraryCalls {
      * #renew}, but a replica does not complete it on the apply lane.
      */
     public static <T> CompletableFuture<T> renewIndirectly(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
-        return renewing(request, () -> inside(false, () -> call.apply(request)));
+        return inside(Origin.WRAPPED_RENEWAL, () -> call.apply(request));
     }
 
-    private static <T> CompletableFuture<T> renewing(Bytes request, Supplier<CompletableFuture<T>> call) {
-        Bytes outer = RENEWAL.get();
-        RENEWAL.set(request);
+    private static <T> CompletableFuture<T> inside(Origin origin, Supplier<CompletableFuture<T>> call) {
+        Origin outer = ORIGIN.get();
+        ORIGIN.set(origin);
         try {
-            return call.get();
-        } finally {
-            RENEWAL.set(outer);
-        }
-    }
-
-    /** Returns a task that submits the renewal of the calling thread on another one. */
-    public static Runnable carryRenewal(Runnable submission) {
-        Bytes request = RENEWAL.get();
-        return () -> {
-            Bytes outer = RENEWAL.get();
-            RENEWAL.set(request);
-            try {
-                submission.run();
-            } finally {
-                RENEWAL.set(outer);
+            CompletableFuture<T> future = call.get();
+            if (!origin.mayBlock()) {
+                // The caller may get a future that is derived from that of the request.
+                RequestFuture.markAsOfLibrary(future);
             }
-        };
-    }
-
-    /** Returns whether the calling thread is inside {@link #renew} or {@link #renewIndirectly}. */
-    public static boolean isRenewing() {
-        return RENEWAL.get() != null;
-    }
-
-    /** Returns whether it renews with this very object. A replica may submit other commands inside that call. */
-    @SuppressWarnings("ReferenceEquality")
-    public static boolean isRenewal(Bytes request) {
-        return RENEWAL.get() == request;
-    }
-
-    /** Returns whether the calling thread is inside {@link #make} or {@link #renewIndirectly}. */
-    public static boolean isInside() {
-        return IS_DIRECT.get() != null;
-    }
-
-    /** Returns whether the calling thread is inside {@link #make}. */
-    public static boolean isDirect() {
-        return Boolean.TRUE.equals(IS_DIRECT.get());
+            return future;
+        } finally {
+            ORIGIN.set(outer);
+        }
     }
 }

@@ -301,7 +301,7 @@ public final class SendQueue<T extends SendQueue.Item> {
         return !items.isEmpty() && items.element().deadlineNanos() - nowNanos <= 0;
     }
 
-    /** Returns the deadline of the oldest ordinary item, or the given one if that is earlier. Others may ask, as a hint. */
+    /** Returns the deadline of the oldest ordinary item, or the given one if that is earlier. */
     public long firstDeadline(long latestNanos) {
         T first = ordinary.peek();
         return first == null ? latestNanos : Math.min(latestNanos, first.deadlineNanos());

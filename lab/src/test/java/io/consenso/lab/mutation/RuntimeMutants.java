@@ -269,16 +269,16 @@ final class RuntimeMutants {
                 mutant(
                         "sent-again-after-its-session-expired",
                         "A command that may have been applied in an expired session is not sent again.",
-                        "Proposals",
-                        "failSentMoreThan(1);",
-                        "failSentMoreThan(Integer.MAX_VALUE);",
+                        "ProposalSender",
+                        "failSentMoreThan(1)",
+                        "failSentMoreThan(Integer.MAX_VALUE)",
                         "ReplicaProposalTest#aCommandSentTwiceAroundTheExpiryOfItsSessionIsUnknownAndAppliedAtMostOnce"),
                 mutant(
                         "sent-again-after-its-session-was-lost",
                         "A command that may have been applied in a part of the log that a snapshot replaced is not sent again.",
-                        "Proposals",
-                        "failSentMoreThan(0);",
-                        "failSentMoreThan(Integer.MAX_VALUE);",
+                        "ProposalSender",
+                        "failSentMoreThan(0)",
+                        "failSentMoreThan(Integer.MAX_VALUE)",
                         "ReplicaRegressionTest#aCommandWhoseSessionExpiredBehindASnapshotIsNotSentAgain"));
     }
 
@@ -287,19 +287,22 @@ final class RuntimeMutants {
                 mutant(
                         "unknown-outcome-reported-as-refusal",
                         "A command that is reported as not applied is never applied.",
-                        "Proposals",
-                        "new ConsensusException.OutcomeUnknown(\"no reply from the group before the deadline\")",
-                        "new ConsensusException.NotLeader(\"no reply from the group before the deadline\", Optional.empty())",
+                        "ProposalSender",
+                        "failAsUnknown(late, \"no reply from the group before the deadline\");",
+                        """
+                        late.forEach(command ->
+                                callbacks.fail(command.future, new ConsensusException.NotLeader("late", Optional.empty())));
+                        """,
                         "ReplicaProposalTest#r40_aCommandThatWasSentAndNotAnsweredInTimeIsUnknownAndAppliedAtMostOnce"),
                 mutant(
                         "unknown-outcome-reported-as-halted",
                         "If a replica stops, commands that were sent fail with an unknown outcome.",
-                        "Proposals",
+                        "ProposalSender",
+                        "List<Proposal> neverSent = proposals.close(reason);",
                         """
-                        new ConsensusException.OutcomeUnknown(
-                                "this replica stopped before the reply arrived: " + reason.getMessage()));
+                        List<Proposal> neverSent = proposals.close(reason);
+                        neverSent.addAll(proposals.removeUpTo(Long.MAX_VALUE));
                         """,
-                        "reason);",
                         "ReplicaCloseTest#unsentCommandsFailAsHaltedAndSentOnesAsUnknown"),
                 mutant(
                         "reply-given-to-the-wrong-command",

@@ -9,6 +9,7 @@ import io.consenso.internal.advice.LogsLeaders;
 import io.consenso.internal.calls.BlockedCallbacks;
 import io.consenso.internal.calls.Callback;
 import io.consenso.internal.calls.CallbackExecutor;
+import io.consenso.internal.calls.Origin;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
@@ -116,8 +117,8 @@ public final class Callbacks {
      * Throws {@link ConsensusException.Overloaded} if so many callbacks block that a new request of the calling thread
      * might not end at its deadline. Takes no lock.
      */
-    public void requireRoom() {
-        completions.requireRoom();
+    public void requireRoom(Origin origin) {
+        completions.requireRoom(origin);
     }
 
     /** Returns why {@link #requireRoom} refuses all requests of the application. Takes no lock. */

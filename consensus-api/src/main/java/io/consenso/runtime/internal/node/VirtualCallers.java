@@ -3,7 +3,7 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.ConsensusException;
-import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.Origin;
 import io.consenso.internal.calls.RenewalReserve;
 import io.consenso.spi.Host;
 import java.time.Duration;
@@ -62,8 +62,8 @@ public final class VirtualCallers {
      * Begins a request of the application. Returns true if the caller submits it itself, and false if it must {@link #add} it.
      * Two steps spare platform threads a lambda. Throws if too many callbacks block.
      */
-    public boolean tryEnter() {
-        callbacks.requireRoom();
+    public boolean tryEnter(Origin origin) {
+        callbacks.requireRoom(origin);
         if (host.isCallerVirtual()) {
             return false;
         }
@@ -76,11 +76,10 @@ public final class VirtualCallers {
      *
      * @param future fails with what the submission throws
      */
-    public void add(int length, CompletableFuture<?> future, Runnable submission) {
+    public void add(int length, CompletableFuture<?> future, Origin origin, Runnable submission) {
         ConsensusException reason = closed;
         int before = count.get();
-        boolean isRenewal = LibraryCalls.isRenewing();
-        boolean isFull = isRenewal
+        boolean isFull = origin.isRenewal()
                 ? before - RenewalReserve.PLACES >= countMax
                 : before >= countMax || (before > 0 && bytes.get() + length > bytesMax);
         if (reason != null) {
@@ -89,7 +88,7 @@ public final class VirtualCallers {
             throw new ConsensusException.Overloaded(
                     before + " requests of " + bytes + " bytes from virtual threads are unanswered");
         }
-        enqueue(new Request(length, future, isRenewal ? LibraryCalls.carryRenewal(submission) : submission));
+        enqueue(new Request(length, future, submission));
     }
 
     /** Runs a task for an earlier request, after all requests so far. No limit applies. */

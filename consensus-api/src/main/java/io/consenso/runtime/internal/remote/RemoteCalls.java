@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.remote;
 
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.core.request.LocalRequests;
-import io.consenso.runtime.internal.core.request.Reads;
+import io.consenso.runtime.internal.core.request.QueryShedder;
 import io.consenso.runtime.internal.core.request.RemoteSessions;
 import io.consenso.runtime.internal.node.ClientMemory.Kind;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -44,7 +44,7 @@ final class RemoteCalls {
 
     private final ReplicaContext context;
     private final RemoteSessions sessions;
-    private final Reads reads;
+    private final QueryShedder.Report queryLoad;
     private final MemoryBudget.Account memory;
     private final Map<Id, Call> calls = new ConcurrentHashMap<>();
     private final ArrayDeque<Id> finished = new ArrayDeque<>();
@@ -93,7 +93,7 @@ final class RemoteCalls {
     RemoteCalls(ReplicaContext context, LocalRequests requests, MemoryBudget.Account memory) {
         this.context = context;
         sessions = requests.remote();
-        reads = requests.reads();
+        queryLoad = requests.queryLoad();
         this.memory = memory;
         int queriesMax = context.options().pendingCommandsMax();
         queries = new CallClass(context, queriesMax, Kind.CALLS);
@@ -190,7 +190,7 @@ final class RemoteCalls {
             ClientReply.Builder reply = refusal(isOverloaded).setId(id.number());
             reply.getFailureBuilder()
                     .setBusy(request.hasQuery()
-                            && reads.hasBacklog(context.host().nanoTime()));
+                            && queryLoad.hasBacklog(context.host().nanoTime()));
             sessions.send(id.client(), reply);
         }
         calls.remove(id);
@@ -232,7 +232,7 @@ final class RemoteCalls {
     /** Returns which of the requests in the question are not in progress, and which are running queries. */
     AwaitedCalls report(PeerId client, ClientRequest question) {
         AwaitedCalls.Builder report = AwaitedCalls.newBuilder()
-                .setBacklog(reads.hasBacklog(context.host().nanoTime()));
+                .setBacklog(queryLoad.hasBacklog(context.host().nanoTime()));
         Stream.concat(question.getAwaitedList().stream(), question.getWithdrawnList().stream())
                 .limit(AWAITED_MAX)
                 .forEach(number -> {

@@ -42,7 +42,7 @@ final class CommandWaits {
         leads = progress.role() == Role.LEADER;
         // The commands of other processes have no time of arrival. They are late if the log does not move.
         isCommandLate =
-                loop.requests().proposals().hasDeadlineBefore(loop.context().deadline(longAgoNanos))
+                loop.requests().proposals().firstDeadline() < loop.context().deadline(longAgoNanos)
                         || (leads && loop.batcher().hasForwarded() && loop.lag().isStillSince(longAgoNanos));
         if (!loop.lane().isStopped()) {
             collect();

@@ -100,7 +100,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         found.addAll(context.problems().warnings());
         addAdviceOfFeatures(found);
         parts.loop.batcher().shedding().map(Capacity::describe).ifPresent(found::add);
-        double queries = parts.requests.reads().shedRate(context.host().nanoTime());
+        double queries = parts.requests.queryLoad().shedRate(context.host().nanoTime());
         if (queries != 0) {
             found.add("sheds load above about " + Math.max(1, Math.round(queries))
                     + " queries per second, limited by the state machine");

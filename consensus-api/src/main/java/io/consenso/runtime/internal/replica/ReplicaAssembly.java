@@ -265,7 +265,7 @@ final class ReplicaAssembly {
     /** Ends all lanes but that of the listeners, which gets its last event. */
     void endLanes(CloseWait wait) {
         features.closeState();
-        requests.proposals().answerRest();
+        requests.completions().answerRest();
         logServer.close();
         snapshots.close();
 

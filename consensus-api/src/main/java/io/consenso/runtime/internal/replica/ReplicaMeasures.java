@@ -49,7 +49,7 @@ final class ReplicaMeasures extends ReplicaFigures {
             case SHEDDING_COMMANDS ->
                 parts.loop.batcher().shedding().map(Capacity::perSecond).orElse(0.0);
             case SHEDDING_QUERIES ->
-                parts.requests.reads().shedRate(parts.loop.context().host().nanoTime());
+                parts.requests.queryLoad().shedRate(parts.loop.context().host().nanoTime());
             case COMMAND_MAX_SECONDS ->
                 counts.commands().maxSeconds(parts.loop.context().host().nanoTime());
             case QUERY_MAX_SECONDS ->

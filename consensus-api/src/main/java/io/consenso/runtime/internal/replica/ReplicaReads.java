@@ -12,6 +12,8 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.StateView;
 import io.consenso.WaitingTimer;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.Origin;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.log.MemberKind;
 import io.consenso.runtime.internal.core.request.HistoryQuery;
@@ -75,7 +77,8 @@ final class ReplicaReads {
             @Nullable Function<StateView, Bytes> function,
             @Nullable Runnable atBarrier) {
         Surroundings.requireStack();
-        CompletableFuture<Bytes> future = requests.newFuture();
+        Origin origin = LibraryCalls.origin();
+        CompletableFuture<Bytes> future = origin.newFuture();
         try {
             kind.requireServes(context.self(), leader);
             if (mode.history().isPresent()) {
@@ -89,14 +92,14 @@ final class ReplicaReads {
             if (remote != null && remote.waitNanos() > 0) {
                 deadline = now + Math.min(deadline - now, remote.waitNanos());
             }
-            Read read = new Read(query, mode.trustsLease(), remote, future, deadline);
+            Read read = new Read(query, mode.trustsLease(), remote, future, origin, deadline);
             read.readWith(function);
             read.runAtBarrier(atBarrier);
             read.began(now, mode);
-            if (remote != null || virtualCallers.tryEnter()) {
+            if (remote != null || virtualCallers.tryEnter(origin)) {
                 submit(read, mode, now);
             } else {
-                virtualCallers.add(query.length(), future, () -> submit(read, mode, now));
+                virtualCallers.add(query.length(), future, origin, () -> submit(read, mode, now));
             }
         } catch (ConsensusException refused) {
             requests.counts().failed(refused);
@@ -115,7 +118,7 @@ final class ReplicaReads {
     }
 
     private void submit(Read read, ReadMode mode, long nowNanos) {
-        OptionalLong index = requests.reads().knownIndex(mode, nowNanos);
+        OptionalLong index = requests.readRequests().knownIndex(mode, nowNanos);
         if (index.isPresent()) {
             requests.queryLocally(read);
             apply.serve(index.getAsLong(), List.of(read));

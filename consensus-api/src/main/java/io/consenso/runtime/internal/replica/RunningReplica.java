@@ -23,17 +23,19 @@ import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.WaitingTimer;
-import io.consenso.client.LearnerLag;
 import io.consenso.engine.Progress;
 import io.consenso.internal.advice.Silence;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.Origin;
 import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.core.Holds;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.GroupSetup;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.core.request.LocalRequests;
-import io.consenso.runtime.internal.core.request.Proposals;
+import io.consenso.runtime.internal.core.request.Proposal;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.feed.Consumers;
@@ -131,9 +133,10 @@ public final class RunningReplica implements ServedReplica {
                         + " on all members, but the group has version " + common));
     }
 
-    private CompletableFuture<Bytes> propose(Bytes command, Proposals.@Nullable Condition condition) {
+    private CompletableFuture<Bytes> propose(Bytes command, Proposal.@Nullable Condition condition) {
         Surroundings.requireStack();
-        CompletableFuture<Bytes> future = requests.newFuture();
+        Origin origin = LibraryCalls.origin();
+        CompletableFuture<Bytes> future = origin.newFuture();
         try {
             setup.kind().requireServes(context.self(), leader);
             if (command.length() > context.options().commandBytesMax()) {
@@ -146,7 +149,12 @@ public final class RunningReplica implements ServedReplica {
             if (parts.admission.isPresent()) {
                 parts.admission.get().require(command);
             }
-            submit(command, future, deadline(), condition);
+            Proposal proposal = new Proposal(command, future, origin, deadline(), condition);
+            if (parts.virtualCallers.tryEnter(origin)) {
+                requests.propose(proposal);
+            } else {
+                parts.virtualCallers.add(command.length(), future, origin, () -> requests.propose(proposal));
+            }
         } catch (ConsensusException refused) {
             requests.counts().failed(refused);
             future.completeExceptionally(refused);
@@ -154,23 +162,10 @@ public final class RunningReplica implements ServedReplica {
         return future;
     }
 
-    private void submit(
-            Bytes command,
-            CompletableFuture<Bytes> future,
-            long deadlineNanos,
-            Proposals.@Nullable Condition condition) {
-        if (parts.virtualCallers.tryEnter()) {
-            requests.propose(command, future, deadlineNanos, condition);
-        } else {
-            parts.virtualCallers.add(
-                    command.length(), future, () -> requests.propose(command, future, deadlineNanos, condition));
-        }
-    }
-
     /** Makes a rare call for the application, after the requests that it has submitted before. */
     public <T> CompletableFuture<T> administer(Supplier<CompletableFuture<T>> call) {
         try {
-            context.callbacks().requireRoom();
+            context.callbacks().requireRoom(LibraryCalls.origin());
         } catch (ConsensusException refused) {
             return CompletableFuture.failedFuture(refused);
         }

@@ -40,6 +40,6 @@ public final class GroupEncoding implements StatePart {
     private void select(Version group) {
         boolean isLegacy = !Format.LOSSLESS_JSON.isPartOf(group);
         apply.intercept(isLegacy ? LegacyEncoding::call : null);
-        requests.proposals().convertWith(isLegacy ? DownConversion::convert : null);
+        requests.sender().convertWith(isLegacy ? DownConversion::convert : null);
     }
 }

@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.core.apply;
 
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.OwnSession;
-import io.consenso.runtime.internal.core.request.Proposals;
+import io.consenso.runtime.internal.core.request.ProposalSender;
 import io.consenso.runtime.internal.core.request.RemoteSessions;
 import io.consenso.runtime.internal.core.request.Reply;
 import io.consenso.runtime.internal.core.request.ReplyGate;
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  */
 final class Answers {
     private final LocalRequests requests;
-    private final Proposals proposals;
+    private final ProposalSender sender;
     private final OwnSession own;
     private final RemoteSessions remote;
     private final LongAdder rejections;
@@ -40,7 +40,7 @@ final class Answers {
 
     Answers(LocalRequests requests) {
         this.requests = requests;
-        proposals = requests.proposals();
+        sender = requests.sender();
         own = requests.session();
         remote = requests.remote();
         rejections = requests.counts().rejections();
@@ -159,7 +159,7 @@ final class Answers {
 
     /** Lets this replica send its commands again. */
     void askAgain(CommandBlock block) {
-        proposals.missing(block.attempt());
+        sender.missing(block.attempt());
         wake.run();
     }
 
@@ -170,7 +170,7 @@ final class Answers {
             gate.sessionEnds();
         }
         if (own.expired(block.session())) {
-            proposals.sessionExpired();
+            sender.sessionExpired();
             wake.run();
         }
     }
@@ -189,13 +189,13 @@ final class Answers {
                         session -> {
                             List<Reply> replies = session.replies();
                             long first = session.lastSequence() - replies.size() + 1;
-                            proposals.answersLostBelow(first);
+                            requests.completions().answersLostBelow(first);
                             gate.toProposals(index, first, replies);
                             gate.entryEnded(index);
                         },
                         () -> {
                             if (own.expired(id)) {
-                                proposals.sessionLost();
+                                sender.sessionLost();
                             }
                         });
         wake.run();

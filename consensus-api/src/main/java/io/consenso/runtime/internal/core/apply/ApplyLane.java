@@ -316,7 +316,7 @@ public final class ApplyLane implements StateRestore {
 
     /** Limits the wait for callbacks from now on; see {@link CallbackTurns}. */
     private void keepLeases() {
-        requests.proposals().completeIn(new CallbackTurns(context, requests, lane, position::index, () -> committed));
+        requests.completions().completeIn(new CallbackTurns(context, requests, lane, position::index, () -> committed));
     }
 
     /** Sets the parts, in the order in which they are called. Starting thread. */

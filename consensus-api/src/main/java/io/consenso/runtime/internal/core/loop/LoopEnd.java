@@ -7,7 +7,6 @@ import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.core.log.ReadAhead;
-import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import java.io.IOException;
 import java.util.Optional;
@@ -134,10 +133,7 @@ public final class LoopEnd {
         readAhead.stop();
         loop.log().tail().close();
         context.callbacks().announce(loop.progress(), progress());
-        LocalRequests requests = loop.requests();
-        requests.proposals().close(reason);
-        requests.reads().close(reason);
-        requests.remote().endAll();
+        loop.requests().close(reason);
         context.node().optionMemory().stopped(context);
     }
 

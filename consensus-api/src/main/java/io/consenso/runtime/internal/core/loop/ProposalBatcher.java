@@ -234,7 +234,9 @@ public final class ProposalBatcher implements EntryAppender {
     /** Returns about how many bytes wait at the senders whose windows have room. */
     private long readyBytes(boolean withOwn, long nowNanos) {
         boolean hasOwn = withOwn && requests.maySendCommands(Long.MAX_VALUE, nowNanos, wake);
-        return memberBytes + (clients.maySend(nowNanos) ? clients.bytes() : 0) + (hasOwn ? proposals.unsentBytes() : 0);
+        return memberBytes
+                + (clients.maySend(nowNanos) ? clients.bytes() : 0)
+                + (hasOwn ? requests.sender().unsentBytes() : 0);
     }
 
     private int roomFor(long bytes, long nowNanos) {
@@ -380,7 +382,7 @@ public final class ProposalBatcher implements EntryAppender {
 
     @Override
     public boolean hasWaiting() {
-        return hasForwarded() || proposals.hasUnsent();
+        return hasForwarded() || requests.sender().hasUnsent();
     }
 
     /** Returns whether commands of other members or of remote clients wait for an entry. Any thread, as a hint. */
@@ -404,7 +406,7 @@ public final class ProposalBatcher implements EntryAppender {
         }
         long now = context.host().nanoTime();
         int bytesMax = context.options().batchBytesMax();
-        if (bytes < bytesMax && proposals.hasUnsent() && !areOthersDisplaced) {
+        if (bytes < bytesMax && requests.sender().hasUnsent() && !areOthersDisplaced) {
             Optional<CommandBlock> mine = requests.takeCommands(now, hasForwarded() ? bytesMax / 2 : bytesMax);
             if (mine.isPresent()) {
                 blocks.add(mine.get());

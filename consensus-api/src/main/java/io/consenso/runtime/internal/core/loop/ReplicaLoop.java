@@ -22,7 +22,7 @@ import io.consenso.runtime.internal.core.loop.LoopLane.Place;
 import io.consenso.runtime.internal.core.request.Forwarder;
 import io.consenso.runtime.internal.core.request.LocalRequests;
 import io.consenso.runtime.internal.core.request.Read;
-import io.consenso.runtime.internal.core.request.Reads;
+import io.consenso.runtime.internal.core.request.ReadRequests;
 import io.consenso.runtime.internal.node.GroupSpace;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Sender;
@@ -63,7 +63,7 @@ public final class ReplicaLoop<M> implements TaskContext {
     private final ReadAhead readAhead;
     private final DiskLag lag;
     private final LocalRequests requests;
-    private final Reads reads;
+    private final ReadRequests reads;
     private final ApplyLane apply;
     private final FrameSender frames;
     private final Sender sender;
@@ -101,7 +101,7 @@ public final class ReplicaLoop<M> implements TaskContext {
         readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
         lag = new DiskLag(log, setup.timeoutNanos());
         requests = new LocalRequests(context, setup.style() != Style.ACTIVE, new RequestCoalescer(context, lane));
-        reads = requests.reads();
+        reads = requests.readRequests();
         apply = new ApplyLane(
                 context, replication, tail, requests, holds, this::announceAll, cause -> end().halt(cause));
         frames = new FrameSender(context, log.stored());
@@ -135,6 +135,7 @@ public final class ReplicaLoop<M> implements TaskContext {
     private void run() {
         try {
             tasks.beforeInputs();
+            requests.sender().takeReports();
             // The clock is read afterwards, so every input has arrived at the time of the tick or before. Leases
             // depend on this, because the process can be paused between any two steps.
             reads.take();
@@ -290,7 +291,7 @@ public final class ReplicaLoop<M> implements TaskContext {
     }
 
     private void expireRequests(Optional<PeerId> leader, long now) {
-        if (requests.proposals().expire(now)) {
+        if (requests.expireCommands(now)) {
             forwarder.commandExpired();
             lane.wake(Place.HERE);
         }

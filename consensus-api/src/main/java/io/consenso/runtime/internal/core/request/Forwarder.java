@@ -23,7 +23,7 @@ import java.util.Optional;
 public final class Forwarder {
     private final ReplicaContext context;
     private final LocalRequests requests;
-    private final Proposals proposals;
+    private final ProposalSender proposals;
     private final OwnSession own;
     private final Runnable wake;
 
@@ -40,7 +40,7 @@ public final class Forwarder {
     public Forwarder(ReplicaContext context, LocalRequests requests, Runnable wake) {
         this.context = context;
         this.requests = requests;
-        proposals = requests.proposals();
+        proposals = requests.sender();
         own = requests.session();
         this.wake = wake;
         windowBytes = context.node().budget().bytesMax(MemoryBudget.Use.FORWARDED) / 3;

@@ -3,7 +3,6 @@
 package io.consenso.runtime.internal.core.request;
 
 import io.consenso.ConsensusException;
-import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.internal.calls.WaitingReplies;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -178,10 +177,10 @@ final class LateReplies {
         return passed.get() > 0;
     }
 
-    /** Throws if too many replies wait, unless the calling thread renews a lease. No other limit counts them. */
+    /** Throws if too many replies wait. No other limit counts them. */
     void requireRoom() {
         int now = count.get();
-        if (now >= countMax && !LibraryCalls.isRenewing()) {
+        if (now >= countMax) {
             throw new ConsensusException.Overloaded(now + " replies wait for slow callbacks on this replica");
         }
     }

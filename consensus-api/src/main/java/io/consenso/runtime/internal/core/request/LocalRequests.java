@@ -2,19 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.request;
 
-import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.PeerId;
-import io.consenso.RequestFuture;
 import io.consenso.internal.calls.Leases;
-import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.Origin;
 import io.consenso.internal.flow.ApplyCost;
+import io.consenso.internal.flow.SendQueue;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +41,12 @@ public final class LocalRequests {
 
     private final ReplicaContext context;
     private final Proposals proposals;
+    private final ProposalSender sender;
+    private final ProposalCompletions completions;
     private final OwnSession session;
     private final Reads reads;
+    private final ReadRequests readRequests;
+    private final QueryShedder.Report queryLoad = new QueryShedder.Report();
     private final RemoteSessions remote;
     private final RequestCounts counts = new RequestCounts();
     private final RequestTimes times;
@@ -113,19 +116,21 @@ public final class LocalRequests {
         ReplicaOptions options = context.options();
         MemoryBudget budget = context.node().budget();
         context.node().optionMemory().started(context);
+        SendQueue<Proposal> queue = new SendQueue<>(context.deadline(0));
+        queue.setCostHidden(executesFirst);
         proposals = new Proposals(
-                options.pendingCommandsMax(),
-                options.pendingBytesMax(),
-                context.deadline(0),
-                context.host()::nanoTime,
-                budget,
-                context.callbacks());
-        proposals.setCostHidden(executesFirst);
-        proposals.onSample(deadline ->
-                counts.commands().record(context.deadline(context.host().nanoTime()) - deadline));
+                options.pendingCommandsMax(), options.pendingBytesMax(), queue, context.host()::nanoTime, budget);
+        sender = new ProposalSender(proposals, context.callbacks(), context.deadline(0));
+        completions = new ProposalCompletions(
+                proposals,
+                context.callbacks(),
+                deadline ->
+                        counts.commands().record(context.deadline(context.host().nanoTime()) - deadline));
         long nonce = context.host().random().nextLong();
         session = new OwnSession(nonce, options.sessionTtl().toMillis());
-        reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
+        reads = new Reads(
+                options.pendingCommandsMax(), budget, context.callbacks().blocked());
+        readRequests = new ReadRequests(reads, context.callbacks());
         times = new RequestTimes(context, counts);
         remote = new RemoteSessions(context, counts, times, commitTime, groupCost, nonce, executesFirst);
         this.context = context;
@@ -142,12 +147,20 @@ public final class LocalRequests {
 
     /** Times the commands of this replica that the current entry has applied, from this one on. Apply lane. */
     public void timeApplied(long firstSequence) {
-        times.applied(proposals.times, firstSequence, null);
+        times.applied(sender.times, firstSequence, null);
     }
 
     /** Returns the commands without a reply. */
     public Proposals proposals() {
         return proposals;
+    }
+
+    public ProposalSender sender() {
+        return sender;
+    }
+
+    public ProposalCompletions completions() {
+        return completions;
     }
 
     /** Returns the session of the commands. */
@@ -160,6 +173,14 @@ public final class LocalRequests {
         return reads;
     }
 
+    public ReadRequests readRequests() {
+        return readRequests;
+    }
+
+    public QueryShedder.Report queryLoad() {
+        return queryLoad;
+    }
+
     /** Returns the sessions of the remote clients that send their commands to this replica. */
     public RemoteSessions remote() {
         return remote;
@@ -167,7 +188,7 @@ public final class LocalRequests {
 
     /** Returns what completes the futures of the application for the apply lane. Null unless this replica renews leases. */
     public @Nullable CallbackTurns turns() {
-        return proposals.turns();
+        return completions.turns();
     }
 
     /** Sets what {@link Leases#declare} does while there are no {@link #turns}. Call it before the replica starts. */
@@ -175,40 +196,33 @@ public final class LocalRequests {
         whenLeasesDeclared = action;
     }
 
-    /** Returns the future for a request of the calling thread. */
-    public CompletableFuture<Bytes> newFuture() {
-        CompletableFuture<Bytes> future = new RequestFuture<>();
-        if (turns() != null && LibraryCalls.isDirect()) {
-            // The reply may come before the call returns, and must keep its place among those of the library.
-            RequestFuture.markAsOfLibrary(future);
-        }
-        return future;
-    }
-
-    public void propose(
-            Bytes command,
-            CompletableFuture<Bytes> future,
-            long deadlineNanos,
-            Proposals.@Nullable Condition condition) {
-        requireRoom(!RequestFuture.isOfLibrary(future));
-        announce(proposals.add(command, future, deadlineNanos, isBatch(), condition));
+    public void propose(Proposal command) {
+        requireRoom(command.origin);
+        announce(proposals.add(command, isBatch()));
     }
 
     /** Submits a query that needs a read index. */
     public void query(Read read) {
-        requireRoom(read.isOfApplication());
+        requireRoom(read);
         announce(reads.add(read, isBatch()));
     }
 
     /** Submits a query that needs no read index. The loop lane only checks its deadline. */
     public void queryLocally(Read read) {
-        requireRoom(read.isOfApplication());
+        requireRoom(read);
         loop.accept(reads.addLocal(read) ? Wake.NOW : Wake.NONE);
     }
 
-    private void requireRoom(boolean isOfApplication) {
+    private void requireRoom(Read read) {
+        if (!read.isRemote()) {
+            requireRoom(read.origin);
+        }
+    }
+
+    /** Replies of the library pass slow callbacks, and a renewal must not be refused for them. */
+    private void requireRoom(Origin origin) {
         CallbackTurns turns = turns();
-        if (turns != null && isOfApplication) {
+        if (turns != null && origin == Origin.APPLICATION) {
             turns.requireRoom();
         }
     }
@@ -224,7 +238,7 @@ public final class LocalRequests {
     /** A batch may never end, and a sleeping loop has no timer. After one run, the loop watches the deadlines itself. */
     private void wakeForOpenBatch() {
         isBatchWatched.set(false);
-        if (proposals.hasUnsent() || reads.hasArrived()) {
+        if (proposals.waitingBytes() > 0 || reads.hasArrived()) {
             wakeLoop();
         }
     }
@@ -278,14 +292,14 @@ public final class LocalRequests {
         return groupCost;
     }
 
-    /** See {@link Proposals#maySend}. Loop lane. */
+    /** See {@link ProposalSender#maySend}. Loop lane. */
     public boolean maySendCommands(long bytesLimit, long nowNanos, Runnable whenAnswered) {
-        return proposals.maySend(bytesLimit, ownCost.nanos(), commitTime.nanos(), nowNanos, whenAnswered);
+        return sender.maySend(bytesLimit, ownCost.nanos(), commitTime.nanos(), nowNanos, whenAnswered);
     }
 
     /** Fails the commands that cannot be sent in time. Loop lane. */
     public void shedCommands(long nowNanos, Optional<PeerId> leader) {
-        int refused = proposals.shed(nowNanos, leader);
+        int refused = sender.shed(nowNanos, leader);
         if (refused > 0) {
             counts.refusals().add(refused);
         }
@@ -297,7 +311,23 @@ public final class LocalRequests {
             return Optional.of(CommandBlock.open(session.request()));
         }
         long id = session.id();
-        return id == 0 ? Optional.empty() : proposals.take(id, bytesMax);
+        return id == 0
+                ? Optional.empty()
+                : sender.take(id, bytesMax, context.host().nanoTime());
+    }
+
+    /** Fails the sent commands whose deadline has passed. Returns whether there were any. Loop lane. */
+    public boolean expireCommands(long nowNanos) {
+        completions.answerLate(nowNanos);
+        return sender.expire(nowNanos);
+    }
+
+    /** Fails all requests and refuses new ones. Loop lane. */
+    public void close(ConsensusException.Halted reason) {
+        sender.close(reason);
+        completions.close();
+        readRequests.close(reason);
+        remote.endAll();
     }
 
     public int count() {
@@ -313,11 +343,11 @@ public final class LocalRequests {
         if (isIdle()) {
             return Long.MAX_VALUE;
         }
-        long dueAt = Math.min(proposals.dueAt(), reads.dueAt());
+        long dueAt = Math.min(completions.dueAt(), readRequests.dueAt());
         return Math.max(nowNanos + PRECISION_NANOS, Math.min(nowNanos + (CHECK_NANOS << slowdown), dueAt));
     }
 
     public boolean isIdle() {
-        return proposals.isIdle() && reads.isIdle();
+        return proposals.count() == 0 && completions.isIdle() && readRequests.isIdle();
     }
 }

@@ -21,6 +21,23 @@ public final class QueryShedder {
     /** Shared, because a stack trace can cost more than a query. */
     private ConsensusException.@Nullable Overloaded refusal;
 
+    /** What the shedders of all queues of a replica have seen lately. Any thread. */
+    public static final class Report {
+        private volatile long backlogUntilNanos = Long.MIN_VALUE;
+        private volatile long shedsUntilNanos = Long.MIN_VALUE;
+        private volatile double runsPerSecond;
+
+        /** Returns whether queries spend over a quarter of their timeout in a queue. */
+        public boolean hasBacklog(long nowNanos) {
+            return nowNanos < backlogUntilNanos;
+        }
+
+        /** Returns how many queries complete per second while others are shed, or else 0. */
+        public double shedRate(long nowNanos) {
+            return nowNanos < shedsUntilNanos ? runsPerSecond : 0;
+        }
+    }
+
     public QueryShedder(LocalRequests requests) {
         this.requests = requests;
     }
@@ -37,7 +54,7 @@ public final class QueryShedder {
     /** Marks the query whose turn has come, if it must not run. This many others wait behind it. */
     public void judge(Read read, int waiting, long nowNanos) {
         if (waiting > 0 && nowNanos - read.beganNanos > read.timeoutNanos() / 4) {
-            requests.reads().noteBacklog(nowNanos + REPORT_NANOS);
+            requests.queryLoad().backlogUntilNanos = nowNanos + REPORT_NANOS;
         }
         if (!shedder.isShedding(nowNanos)) {
             sinceNanos = nowNanos;
@@ -61,10 +78,8 @@ public final class QueryShedder {
         read.refusal = refusal;
         requests.counts().refusals().increment();
         if (nowNanos > sinceNanos) {
-            requests.reads()
-                    .noteShed(
-                            1e9 * (double) runs / (double) (nowNanos - sinceNanos),
-                            nowNanos + Math.max(REPORT_NANOS, read.timeoutNanos() / 4));
+            requests.queryLoad().runsPerSecond = 1e9 * (double) runs / (double) (nowNanos - sinceNanos);
+            requests.queryLoad().shedsUntilNanos = nowNanos + Math.max(REPORT_NANOS, read.timeoutNanos() / 4);
         }
     }
 

@@ -6,10 +6,11 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
-import io.consenso.RequestFuture;
 import io.consenso.StateView;
+import io.consenso.internal.calls.Origin;
 import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.internal.query.RunningQuery;
+import io.consenso.internal.race.Racy;
 import io.consenso.spi.Host;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -27,12 +28,15 @@ public final class Read {
     private @Nullable Runnable atBarrier;
     final boolean trustsLease;
     private final @Nullable Remote remote;
+    final Origin origin;
     final long deadlineNanos;
 
-    /** Replaced by {@link #DONE} after it is done. Not volatile: a thread may see either, and fences are dear. */
+    /** Replaced by {@link #DONE} after it is done. */
+    @Racy("a thread that still sees the first future finds it done, too")
     private CompletableFuture<Bytes> future;
 
-    /** The thread that runs the callbacks of the future now. Not volatile, because it is only logged. */
+    /** The thread that runs the callbacks of the future now. */
+    @Racy("it is only logged")
     @Nullable
     Thread completer;
 
@@ -72,11 +76,13 @@ public final class Read {
             boolean trustsLease,
             @Nullable Remote remote,
             CompletableFuture<Bytes> future,
+            Origin origin,
             long deadlineNanos) {
         this.query = query;
         this.trustsLease = trustsLease;
         this.remote = remote;
         this.future = future;
+        this.origin = origin;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -155,7 +161,7 @@ public final class Read {
 
     /** Returns whether its future can have callbacks of the application. */
     public boolean isOfApplication() {
-        return !isRemote() && !RequestFuture.isOfLibrary(future);
+        return !isRemote() && origin.mayBlock();
     }
 
     /** Returns whether a remote client has said that its lease depends on the answer. */

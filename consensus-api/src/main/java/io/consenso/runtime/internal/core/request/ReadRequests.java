@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.core.request;
 
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.node.Callbacks;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,15 +23,26 @@ import java.util.function.Predicate;
  *
  * <p>After 500 ms without an answer, the replica sends another request with a new id. It accepts an answer to any of
  * the ids, because a link can be slower than that. After a refusal, it waits 20 ms.
+ *
+ * <p>At its deadline, a query fails with {@code NotLeader} if it has no read index yet, and with {@code Overloaded} if
+ * the state machine has not reached it.
  */
-final class ReadRequests {
+public final class ReadRequests {
     private static final int BATCHES_MAX = 4;
     private static final long GATHER_NANOS = Duration.ofMillis(50).toNanos();
     private static final long ASK_AGAIN_NANOS = Duration.ofMillis(500).toNanos();
     private static final long REFUSED_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
+    private final Reads reads;
+    private final Callbacks callbacks;
+
+    /** The queries for the next request. */
     private List<Read> waiting = new ArrayList<>();
+
+    /** The requests without an answer, by rising id. None of them is empty. */
     private final ArrayDeque<Batch> asked = new ArrayDeque<>();
+
+    private long sweepAtNanos = Long.MIN_VALUE;
     private long nextId = 1;
     private long askedAtNanos;
     private boolean isRefused;
@@ -52,8 +66,13 @@ final class ReadRequests {
     /** The state at this index contains every command whose future had completed before the given time. */
     private record Granted(long index, long askedAtNanos) {}
 
-    /** Implements {@link Reads#knownIndex}. Any thread. */
-    OptionalLong knownIndex(ReadMode mode, long nowNanos) {
+    ReadRequests(Reads reads, Callbacks callbacks) {
+        this.reads = reads;
+        this.callbacks = callbacks;
+    }
+
+    /** Returns the index at which a query may be answered, or empty if the query needs a new read index. Any thread. */
+    public OptionalLong knownIndex(ReadMode mode, long nowNanos) {
         if (mode.ageMax().isEmpty()) {
             return OptionalLong.of(mode.indexMin());
         }
@@ -68,26 +87,32 @@ final class ReadRequests {
                 : OptionalLong.empty();
     }
 
-    /** Adds queries for the next request. */
-    void add(List<Read> reads) {
-        waiting.addAll(reads);
+    /** Takes the new queries. The caller reads the clock afterwards, and passes that time to {@link #ask}. */
+    public void take() {
+        if (reads.isWatched()) {
+            reads.takeArrived(waiting);
+        }
     }
 
-    boolean isEmpty() {
-        return waiting.isEmpty() && asked.isEmpty();
+    /** Returns whether no query needs the loop lane. */
+    boolean isIdle() {
+        return waiting.isEmpty() && asked.isEmpty() && reads.isIdle();
     }
 
-    /** Returns whether a request must be sent, although none is late. */
-    boolean mustAsk() {
-        return isRefused || !waiting.isEmpty();
+    /** Returns when the next query expires or needs a request for its read index, or {@link Long#MAX_VALUE}. */
+    long dueAt() {
+        if (isRefused || !waiting.isEmpty()) {
+            return askedAtNanos;
+        }
+        return reads.isWatched() ? reads.firstDeadline() : Long.MAX_VALUE;
     }
 
-    long askedAtNanos() {
-        return askedAtNanos;
-    }
-
-    /** Implements {@link Reads#ask}. */
-    void ask(Engine<?> engine, boolean hasSpace, long nowNanos) {
+    /**
+     * Requests a read index from the engine if queries are waiting for one.
+     *
+     * @param hasSpace whether the engine may write to the log to renew its lease
+     */
+    public void ask(Engine<?> engine, boolean hasSpace, long nowNanos) {
         if (nowNanos < pausedUntilNanos || !isDue(nowNanos - askedAtNanos)) {
             return;
         }
@@ -122,7 +147,7 @@ final class ReadRequests {
     }
 
     /** Returns the queries that may be answered at the granted index. */
-    List<Read> granted(Progress.ReadGrant grant) {
+    public List<Read> granted(Progress.ReadGrant grant, long nowNanos) {
         List<Read> granted = new ArrayList<>();
         while (!asked.isEmpty() && asked.element().id() <= grant.readId()) {
             Batch batch = asked.remove();
@@ -131,24 +156,63 @@ final class ReadRequests {
                 newest = Optional.of(new Granted(grant.atIndex(), batch.askedAtNanos()));
             }
         }
+        if (!granted.isEmpty()) {
+            reads.noteGranted(granted.size());
+            granted.forEach(read -> read.grantedNanos = nowNanos);
+        }
         return granted;
     }
 
     /** Handles a refused request. Requests a read index again after a pause, unless a newer request is in progress. */
-    void refused(long readId, long nowNanos) {
+    public void refused(long readId, long nowNanos) {
         if (readId == nextId - 1) {
             isRefused = true;
             pausedUntilNanos = nowNanos + REFUSED_PAUSE_NANOS;
         }
     }
 
-    /** Removes and returns the queries that meet the condition. */
-    List<Read> remove(Predicate<Read> condition) {
+    /** Fails late queries, and drops cancelled ones. Returns whether any of them are on the apply lane. */
+    public boolean expire(long nowNanos, Optional<PeerId> leader) {
+        if (nowNanos < sweepAtNanos) {
+            return false;
+        }
+        sweepAtNanos = nowNanos + LocalRequests.PRECISION_NANOS;
+        if (!reads.isWatched()) {
+            return false;
+        }
+        List<Read> late = remove(read -> read.isOver(nowNanos));
+        if (!late.isEmpty()) {
+            late.removeIf(read -> !read.isLate(nowNanos));
+            fail(late, new ConsensusException.NotLeader("no leader confirmed the query before its deadline", leader));
+            late.clear();
+        }
+        boolean hasCancelled = reads.sweep(nowNanos, late);
+        if (!late.isEmpty()) {
+            String reason = "the state machine did not reach the query before its deadline, or did not finish it";
+            fail(late, new ConsensusException.Overloaded(reason));
+        }
+        return hasCancelled || !late.isEmpty();
+    }
+
+    /** Fails all queries and refuses new ones. */
+    void close(ConsensusException.Halted reason) {
+        List<Read> all = reads.close(reason);
+        remove(read -> true);
+        fail(all, reason);
+    }
+
+    private void fail(List<Read> failed, ConsensusException failure) {
+        failed.forEach(read -> callbacks.fail(read.future(), failure));
+    }
+
+    /** Removes and returns the queries without a read index that meet the condition, and frees their places. */
+    private List<Read> remove(Predicate<Read> condition) {
         List<Read> removed = new ArrayList<>();
         Predicate<Read> removing = read -> condition.test(read) && removed.add(read);
         waiting.removeIf(removing);
         asked.forEach(batch -> batch.reads().removeIf(removing));
         asked.removeIf(batch -> batch.reads().isEmpty());
+        removed.forEach(reads::leave);
         return removed;
     }
 }

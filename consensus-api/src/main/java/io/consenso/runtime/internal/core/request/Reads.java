@@ -4,30 +4,21 @@ package io.consenso.runtime.internal.core.request;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
-import io.consenso.PeerId;
-import io.consenso.ReadMode;
-import io.consenso.engine.Engine;
-import io.consenso.engine.Progress;
+import io.consenso.engine.InvariantViolation;
+import io.consenso.internal.calls.BlockedCallbacks;
 import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.internal.core.request.LocalRequests.Wake;
-import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The queries that have no reply yet. Limits them, and watches their deadlines. Linearizable queries need a read index,
- * which {@link ReadRequests} gets from the engine.
+ * Admits the queries of this replica, and holds a place for each until it is answered or dropped. {@link ReadRequests}
+ * gets the read indexes and fails late queries, and the {@code QueryRunner} answers the others.
  *
- * <p>Any thread adds queries, the apply lane answers them, and the loop lane does the rest. A query fails when its
- * deadline passes, wherever it waits.
- *
- * <p>At its deadline, a query fails with {@code NotLeader} if it has no read index yet, and with {@code Overloaded} if
- * the state machine has not reached it. Queries with {@code LOCAL} need no read index, and go directly to the apply
- * lane.
+ * <p>Thread-safe. This class completes no future, so its lock is never held while code of the application runs.
  */
 public final class Reads {
     /** A query that only waits. The state machine does not see it. Compared by identity. */
@@ -37,17 +28,29 @@ public final class Reads {
     public static final Bytes INSPECTION = Bytes.ofUtf8("inspection");
 
     private final int countMax;
-    private final Callbacks callbacks;
+    private final long overdueBytesMax;
+    private final BlockedCallbacks blocked;
 
-    /** Written under the lock, and read without it. */
+    /** The queries that hold a place. Written under the lock, and read without it. */
     private final AtomicInteger count = new AtomicInteger();
+
+    /** If it is false, {@code arrived} and {@code unanswered} are empty, and the loop lane needs no lock to see that. */
+    private volatile boolean isWatched;
 
     // Guarded by this.
     private final MemoryReservation memory;
+    private final LocalRequests.Announcement announcement = new LocalRequests.Announcement();
+    private Optional<ConsensusException.Halted> closed = Optional.empty();
     private int localCount;
     private long admitted;
 
-    /** The first deadline of the unanswered queries, if there are any. */
+    /** The queries that need a read index, until the loop lane takes them. */
+    private final List<Read> arrived = new ArrayList<>();
+
+    /** The queries whose deadlines are watched. An answered one stays until the next sweep. */
+    private final List<Read> unanswered = new ArrayList<>();
+
+    /** The first deadline in {@code unanswered}, if that is not empty. */
     private long firstDeadlineNanos;
 
     /** Remote queries that have failed at their deadline, but that a blocked apply lane still holds. */
@@ -56,34 +59,13 @@ public final class Reads {
     /** The same for renewals, which the other queries must not keep out. */
     private final MemoryBudget.Account overdueRenewals;
 
-    private final long overdueBytesMax;
-    private volatile boolean isWatched;
-    private List<Read> arrived = new ArrayList<>();
-    private final LocalRequests.Announcement announcement = new LocalRequests.Announcement();
-    private final List<Read> unanswered = new ArrayList<>();
-    private Optional<ConsensusException.Halted> closed = Optional.empty();
-
-    // Written by each QueryShedder.
-    private volatile long backlogUntilNanos = Long.MIN_VALUE;
-    private volatile long shedsUntilNanos = Long.MIN_VALUE;
-    private volatile double shedRate;
-
-    // Loop lane only.
-    private final ReadRequests requests = new ReadRequests();
-    private long sweepAtNanos = Long.MIN_VALUE;
-
-    Reads(int countMax, MemoryBudget budget, Callbacks callbacks) {
+    Reads(int countMax, MemoryBudget budget, BlockedCallbacks blocked) {
         this.countMax = countMax;
         memory = new MemoryReservation(budget);
         overdue = budget.open(MemoryBudget.Use.CLIENT_REQUESTS);
         overdueRenewals = budget.open(MemoryBudget.Use.CLIENT_REQUESTS);
         overdueBytesMax = budget.bytesMax(MemoryBudget.Use.CLIENT_REQUESTS) / 4;
-        this.callbacks = callbacks;
-    }
-
-    /** Returns the index at which a query may be answered, or empty if the query needs a new read index. */
-    public OptionalLong knownIndex(ReadMode mode, long nowNanos) {
-        return requests.knownIndex(mode, nowNanos);
+        this.blocked = blocked;
     }
 
     /**
@@ -157,6 +139,7 @@ public final class Reads {
     public synchronized void leave(Read read) {
         if (!read.hasLeft) {
             read.hasLeft = true;
+            InvariantViolation.check(count() > 0, "a query leaves that was not admitted");
             count.lazySet(count() - 1);
             if (!read.isRemote()) {
                 localCount--;
@@ -167,36 +150,17 @@ public final class Reads {
         }
     }
 
-    void noteBacklog(long untilNanos) {
-        backlogUntilNanos = untilNanos;
-    }
-
-    /** Returns whether queries spend over a quarter of their timeout in a queue. Any thread. */
-    public boolean hasBacklog(long nowNanos) {
-        return nowNanos < backlogUntilNanos;
-    }
-
-    void noteShed(double runsPerSecond, long untilNanos) {
-        shedRate = runsPerSecond;
-        shedsUntilNanos = untilNanos;
-    }
-
-    /** Returns how many queries complete per second while others are shed, or else 0. Any thread. */
-    public double shedRate(long nowNanos) {
-        return nowNanos < shedsUntilNanos ? shedRate : 0;
-    }
-
     /** Takes no lock. */
     public int count() {
         return count.get();
     }
 
-    /** Returns whether no query needs the loop lane. Loop lane. */
+    /** Returns whether no query is left. If so, the next local one wakes the loop lane. */
     boolean isIdle() {
         if (isWatched) {
             synchronized (this) {
                 // A sweep may remove a query from the unanswered ones before a run has taken it.
-                if (unanswered.isEmpty() && arrived.isEmpty() && requests.isEmpty()) {
+                if (unanswered.isEmpty() && arrived.isEmpty()) {
                     isWatched = false;
                 }
             }
@@ -204,11 +168,12 @@ public final class Reads {
         return !isWatched;
     }
 
-    /** Returns when the next query expires or needs a request for its read index, or {@link Long#MAX_VALUE}. */
-    synchronized long dueAt() {
-        if (requests.mustAsk()) {
-            return requests.askedAtNanos();
-        }
+    boolean isWatched() {
+        return isWatched;
+    }
+
+    /** Returns when the next query expires, or {@link Long#MAX_VALUE}. */
+    synchronized long firstDeadline() {
         return unanswered.isEmpty() ? Long.MAX_VALUE : firstDeadlineNanos;
     }
 
@@ -217,68 +182,27 @@ public final class Reads {
         return !arrived.isEmpty();
     }
 
-    /** Takes the new queries. The caller reads the clock afterwards, and passes that time to {@link #ask}. */
-    public void take() {
-        if (isWatched) {
-            synchronized (this) {
-                requests.add(arrived);
-                arrived.clear();
+    /** Moves the queries that need a read index into the list. */
+    synchronized void takeArrived(List<Read> into) {
+        into.addAll(arrived);
+        arrived.clear();
+    }
+
+    /** Records how many queries have got a read index together. Takes no lock. */
+    void noteGranted(int queries) {
+        announcement.answered(queries);
+    }
+
+    /** Adds the late queries to the list. Returns whether a cancelled one still has its place. */
+    synchronized boolean sweep(long nowNanos, List<Read> late) {
+        boolean hasCancelled = dropDone(nowNanos);
+        for (Read read : unanswered) {
+            if (read.isLate(nowNanos)) {
+                keepCounting(read);
+                late.add(read);
             }
         }
-    }
-
-    /**
-     * Requests a read index from the engine if queries are waiting for one.
-     *
-     * @param hasSpace whether the engine may write to the log to renew its lease
-     */
-    public void ask(Engine<?> engine, boolean hasSpace, long nowNanos) {
-        if (isWatched) {
-            requests.ask(engine, hasSpace, nowNanos);
-        }
-    }
-
-    /** Returns the queries that may be answered at the granted index. */
-    public List<Read> granted(Progress.ReadGrant grant, long nowNanos) {
-        List<Read> granted = requests.granted(grant);
-        if (!granted.isEmpty()) {
-            announcement.answered(granted.size());
-            granted.forEach(read -> read.grantedNanos = nowNanos);
-        }
-        return granted;
-    }
-
-    /** Handles a refused request for a read index. */
-    public void refused(long readId, long nowNanos) {
-        requests.refused(readId, nowNanos);
-    }
-
-    /**
-     * Fails queries whose deadline has passed, and drops cancelled ones. Returns whether any of them are on the apply
-     * lane.
-     */
-    public boolean expire(long nowNanos, Optional<PeerId> leader) {
-        if (nowNanos < sweepAtNanos) {
-            return false;
-        }
-        sweepAtNanos = nowNanos + LocalRequests.PRECISION_NANOS;
-        if (!isWatched) {
-            return false;
-        }
-        expireWithoutIndex(nowNanos, leader);
-        List<Read> late;
-        boolean hasCancelled;
-        synchronized (this) {
-            hasCancelled = dropDone(nowNanos);
-            late = late(unanswered, nowNanos);
-            late.forEach(this::keepCounting);
-        }
-        if (late.isEmpty()) {
-            return hasCancelled;
-        }
-        String reason = "the state machine did not reach the query before its deadline, or did not finish it";
-        fail(late, new ConsensusException.Overloaded(reason));
-        return true;
+        return hasCancelled;
     }
 
     /** Stops watching the queries that need no deadline any more. Returns whether a cancelled one still has its place. */
@@ -293,7 +217,7 @@ public final class Reads {
                 noteDeadline(read, kept == 0);
                 unanswered.set(kept++, read);
             } else if (read.completer != null) {
-                callbacks.blocked().suspect(() -> read.completer);
+                blocked.suspect(() -> read.completer);
             }
         }
         unanswered.subList(kept, unanswered.size()).clear();
@@ -308,41 +232,16 @@ public final class Reads {
         }
     }
 
-    private static List<Read> late(List<Read> reads, long nowNanos) {
-        return reads.isEmpty()
-                ? List.of()
-                : reads.stream().filter(read -> read.isLate(nowNanos)).toList();
-    }
-
-    private void expireWithoutIndex(long nowNanos, Optional<PeerId> leader) {
-        List<Read> over = requests.remove(read -> read.isOver(nowNanos));
-        over.forEach(this::leave);
-        List<Read> late = late(over, nowNanos);
-        if (!late.isEmpty()) {
-            fail(late, new ConsensusException.NotLeader("no leader confirmed the query before its deadline", leader));
-        }
-    }
-
-    /** Fails all queries and rejects new ones. */
-    public void close(ConsensusException.Halted reason) {
-        List<Read> all;
-        synchronized (this) {
-            if (closed.isEmpty()) {
-                closed = Optional.of(reason);
-            }
-            all = List.copyOf(unanswered);
-            unanswered.clear();
-            memory.close();
-            overdue.close();
-            overdueRenewals.close();
-            arrived.forEach(this::leave);
-            arrived.clear();
-        }
-        requests.remove(read -> true).forEach(this::leave);
-        fail(all, reason);
-    }
-
-    private void fail(List<Read> reads, ConsensusException failure) {
-        reads.forEach(read -> callbacks.fail(read.future(), failure));
+    /** Refuses further queries. Returns those without an answer. */
+    synchronized List<Read> close(ConsensusException.Halted reason) {
+        closed = closed.or(() -> Optional.of(reason));
+        List<Read> all = List.copyOf(unanswered);
+        unanswered.clear();
+        memory.close();
+        overdue.close();
+        overdueRenewals.close();
+        arrived.forEach(this::leave);
+        arrived.clear();
+        return all;
     }
 }

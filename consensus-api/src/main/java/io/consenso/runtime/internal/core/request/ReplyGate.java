@@ -32,14 +32,14 @@ public interface ReplyGate {
 
     /** Returns a gate that passes all replies at once. */
     static ReplyGate open(LocalRequests requests) {
-        Proposals proposals = requests.proposals();
+        ProposalCompletions completions = requests.completions();
         RemoteSessions remote = requests.remote();
         AtomicLong repliedTo = requests.counts().repliedTo();
         return new ReplyGate() {
             @Override
             public void toProposals(long index, long firstSequence, List<Reply> replies) {
                 repliedTo.setRelease(index);
-                proposals.answer(firstSequence, replies);
+                completions.answer(firstSequence, replies);
             }
 
             @Override

@@ -199,7 +199,7 @@ final class HeldReplies implements ReplyGate {
 
     /** A remote client asks again, as after a lost frame. */
     private void dropFirst() {
-        requests.proposals().answersLostBelow(removeFirst().ownEnd());
+        requests.completions().answersLostBelow(removeFirst().ownEnd());
     }
 
     private Held removeFirst() {

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.core.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.internal.calls.Origin;
 import io.consenso.runtime.internal.core.request.LocalRequests.Wake;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.spi.Host;
@@ -21,26 +22,27 @@ final class ReadsTest {
     void aLateQueryThatIsCancelledDuringARunDoesNotHideTheNextOne() {
         Callbacks callbacks = new Callbacks("test", Host.system(), List.of());
         callbacks.close();
-        Reads reads = new Reads(10, MemoryBudget.of(1L << 30), callbacks);
+        Reads reads = new Reads(10, MemoryBudget.of(1L << 30), callbacks.blocked());
+        ReadRequests requests = new ReadRequests(reads, callbacks);
 
         // The query arrives after the run has taken the new ones.
-        reads.take();
+        requests.take();
         Read late = read(0);
         assertThat(reads.add(late, false)).isEqualTo(Wake.NOW);
         late.future().cancel(false);
-        reads.expire(SECOND, Optional.empty());
-        reads.isIdle();
+        requests.expire(SECOND, Optional.empty());
+        requests.isIdle();
 
         // The run for which it has woken the loop.
-        reads.take();
-        reads.expire(2 * SECOND, Optional.empty());
-        assertThat(reads.isIdle()).isTrue();
+        requests.take();
+        requests.expire(2 * SECOND, Optional.empty());
+        assertThat(requests.isIdle()).isTrue();
 
         assertThat(reads.add(read(10 * SECOND), false)).isEqualTo(Wake.NOW);
         assertThat(reads.count()).isEqualTo(1);
     }
 
     private static Read read(long deadlineNanos) {
-        return new Read(Bytes.EMPTY, false, null, new CompletableFuture<>(), deadlineNanos);
+        return new Read(Bytes.EMPTY, false, null, new CompletableFuture<>(), Origin.APPLICATION, deadlineNanos);
     }
 }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.internal.calls;
+package io.consenso.internal.race;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Target;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.client;
+package io.consenso.internal.flow;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A queue whose elements have consecutive sequence numbers, from 1, by which they can be read. */
-final class Window<T> {
+public final class Window<T> {
     private final List<@Nullable T> slots = new ArrayList<>();
 
     /** The number of empty slots before the first element. */
@@ -17,32 +17,32 @@ final class Window<T> {
     private long first = 1;
 
     /** Returns the number of the first element, or {@link #end} if there is none. */
-    long first() {
+    public long first() {
         return first;
     }
 
     /** Returns the number that the next element gets. */
-    long end() {
+    public long end() {
         return first + slots.size() - removed;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return removed == slots.size();
     }
 
-    boolean contains(long sequence) {
+    public boolean contains(long sequence) {
         return sequence >= first && sequence < end();
     }
 
-    T get(long sequence) {
+    public T get(long sequence) {
         return Objects.requireNonNull(slots.get(Math.toIntExact(removed + sequence - first)));
     }
 
-    void add(T element) {
+    public void add(T element) {
         slots.add(element);
     }
 
-    T removeFirst() {
+    public T removeFirst() {
         T element = Objects.requireNonNull(slots.set(removed, null));
         removed++;
         first++;
