@@ -106,6 +106,18 @@ final class ProposalsTest {
     }
 
     @Test
+    void theLoopThatAnAnswerWakesSeesTheDeadlineOfItsCallbacks() {
+        proposals.add(new Proposal(Bytes.ofLong(1), new CompletableFuture<>(), Origin.APPLICATION, 5, null), false);
+        sender.take(7, PLENTY, 0);
+        proposals.add(new Proposal(Bytes.ofLong(2), new CompletableFuture<>(), Origin.APPLICATION, 9, null), false);
+        List<Long> seen = new ArrayList<>();
+        assertThat(sender.maySend(1, 0, 0, 0, () -> seen.add(completions.dueAt())))
+                .isFalse();
+        completions.answer(1, replies(Bytes.EMPTY));
+        assertThat(seen).containsExactly(5L);
+    }
+
+    @Test
     void rejectionFailsOnlyItsCommand() {
         List<CompletableFuture<Bytes>> futures = add(2);
         sender.take(7, PLENTY, 0);

@@ -102,6 +102,24 @@ class HeldCommandsTest extends ClusterTest<JournalMachine> {
         assertThat(renewal).isCompleted();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER", "FOLLOWER"})
+    void aCommandThatAWrapperAddsToARenewalKeepsItsOrder(From from) {
+        begin(from);
+        burst(300, 4);
+        run(200);
+        Bytes audit = Bytes.ofUtf8("audit");
+        proposed.add(audit);
+        var renewal = process.call(() -> LibraryCalls.renewIndirectly(Bytes.EMPTY, command -> {
+            calls.add(sender.propose(audit));
+            return sender.propose(command);
+        }));
+        run(10_000);
+        assertThat(renewal).isCompleted();
+        assertThat(applied().indexOf(Bytes.EMPTY)).isLessThan(200);
+        assertThat(applied().indexOf(audit)).isEqualTo(proposed.size());
+    }
+
     private void begin(From from) {
         options.servesClients(true);
         leader = start(3, 1);
