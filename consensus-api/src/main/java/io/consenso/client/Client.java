@@ -235,7 +235,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         Surroundings.requireStack();
         ClientQuery.Builder request = ClientQuery.newBuilder()
                 .setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()))
-                .setRenewsLease(LibraryCalls.origin().isRenewal());
+                .setRenewsLease(LibraryCalls.origin().isRenewal() && !LibraryCalls.isBesideRenewal(query));
         if (mode.trustsLease()) {
             request.setLease(true);
         } else if (mode.ageMax().isPresent()) {

@@ -16,19 +16,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LibraryCalls {
     /** A call may pass through a wrapper of the application, so its origin cannot be an argument. */
-    private static final ThreadLocal<@Nullable Origin> ORIGIN = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Call> CALL = new ThreadLocal<>();
+
+    /** @param renewal the request on which the lease depends, if the origin is a renewal */
+    private record Call(Origin origin, @Nullable Bytes renewal) {}
 
     private LibraryCalls() {}
 
     /** Returns the origin of a request that this thread makes now. */
     public static Origin origin() {
-        Origin origin = ORIGIN.get();
-        return origin == null ? Origin.APPLICATION : origin;
+        Call call = CALL.get();
+        return call == null ? Origin.APPLICATION : call.origin();
+    }
+
+    /**
+     * Returns whether this thread renews a lease with another object. A wrapper may submit requests of its own during a
+     * renewal, and these must not pass earlier ones.
+     */
+    @SuppressWarnings("ReferenceEquality") // the other request may have the same bytes
+    public static boolean isBesideRenewal(Bytes request) {
+        Call call = CALL.get();
+        return call != null && call.origin().isRenewal() && call.renewal() != request;
     }
 
     /** Marks the request that the call makes on this thread. */
     public static <T> CompletableFuture<T> make(Supplier<CompletableFuture<T>> call) {
-        return inside(origin().isRenewal() ? Origin.RENEWAL : Origin.LIBRARY, call);
+        Call outer = CALL.get();
+        Bytes renewal = outer == null ? null : outer.renewal();
+        return inside(renewal == null ? Origin.LIBRARY : Origin.RENEWAL, renewal, call);
     }
 
     /**
@@ -36,7 +51,7 @@ public final class LibraryCalls {
      * query of a remote client also passes the other queries on the replica.
      */
     public static <T> CompletableFuture<T> renew(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
-        return inside(Origin.RENEWAL, () -> call.apply(request));
+        return inside(Origin.RENEWAL, request, () -> call.apply(request));
     }
 
     /**
@@ -44,12 +59,13 @@ public final class LibraryCalls {
      * #renew}, but a replica does not complete it on the apply lane.
      */
     public static <T> CompletableFuture<T> renewIndirectly(Bytes request, Function<Bytes, CompletableFuture<T>> call) {
-        return inside(Origin.WRAPPED_RENEWAL, () -> call.apply(request));
+        return inside(Origin.WRAPPED_RENEWAL, request, () -> call.apply(request));
     }
 
-    private static <T> CompletableFuture<T> inside(Origin origin, Supplier<CompletableFuture<T>> call) {
-        Origin outer = ORIGIN.get();
-        ORIGIN.set(origin);
+    private static <T> CompletableFuture<T> inside(
+            Origin origin, @Nullable Bytes renewal, Supplier<CompletableFuture<T>> call) {
+        Call outer = CALL.get();
+        CALL.set(new Call(origin, renewal));
         try {
             CompletableFuture<T> future = call.get();
             if (!origin.mayBlock()) {
@@ -58,7 +74,7 @@ public final class LibraryCalls {
             }
             return future;
         } finally {
-            ORIGIN.set(outer);
+            CALL.set(outer);
         }
     }
 }

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * block that lane, so the loop lane watches it, and passes the replies behind that callback to other threads.
  */
 public final class ProposalCompletions {
-    private static final Answers BEGINNING = new Answers(List.of(), List.of());
-
     private final Proposals proposals;
     private final Callbacks callbacks;
     private final BlockedCallbacks.Watch watch;
@@ -33,12 +31,8 @@ public final class ProposalCompletions {
      */
     private volatile @Nullable Answers answering;
 
-    /** Commands, and their replies at the same positions. */
-    private record Answers(List<Proposal> commands, List<Reply> replies, AtomicBoolean isRepeated) {
-        Answers(List<Proposal> commands, List<Reply> replies) {
-            this(commands, replies, new AtomicBoolean());
-        }
-
+    /** Commands from this sequence number on, and their replies at the same positions. */
+    private record Answers(long first, List<Proposal> commands, List<Reply> replies, AtomicBoolean isRepeated) {
         boolean mayRepeat() {
             return !commands.isEmpty() && !isRepeated.get();
         }
@@ -70,14 +64,10 @@ public final class ProposalCompletions {
     void answer(long first, List<Reply> replies) {
         // A session skips a command only if its owner's floor is higher, and then this replica has removed it.
         InvariantViolation.check(replies.isEmpty() || first <= proposals.head(), "the session has skipped a command");
-        answering = BEGINNING;
-        Proposals.Sent applied = proposals.removeApplied(first + replies.size());
-        List<Proposal> commands = applied.commands();
-        int skipped = commands.isEmpty() ? 0 : (int) (applied.first() - first);
-        Answers answers = new Answers(commands, skipped == 0 ? replies : replies.subList(skipped, replies.size()));
-        answering = answers;
+        Answers answers = proposals.removeApplied(first + replies.size(), applied -> begin(applied, first, replies));
+        List<Proposal> commands = answers.commands();
         for (int i = 0; i < commands.size(); i++) {
-            if (SampledLatency.isSampled(applied.first() + i)) {
+            if (SampledLatency.isSampled(answers.first() + i)) {
                 sampled.accept(commands.get(i).deadlineNanos());
                 // The others would measure nearly the same time.
                 break;
@@ -90,6 +80,14 @@ public final class ProposalCompletions {
             completeInTurns(commands, answers.replies(), limited);
         }
         answering = null;
+    }
+
+    private Answers begin(Proposals.Sent applied, long first, List<Reply> replies) {
+        int skipped = applied.commands().isEmpty() ? 0 : (int) (applied.first() - first);
+        List<Reply> rest = skipped == 0 ? replies : replies.subList(skipped, replies.size());
+        Answers answers = new Answers(applied.first(), applied.commands(), rest, new AtomicBoolean());
+        answering = answers;
+        return answers;
     }
 
     private void completeHere(List<Proposal> commands, List<Reply> replies) {
@@ -117,7 +115,7 @@ public final class ProposalCompletions {
 
     /** Fails all commands below this sequence number. They were applied, but their replies are no longer stored. */
     public void answersLostBelow(long sequence) {
-        for (Proposal command : proposals.removeApplied(sequence).commands()) {
+        for (Proposal command : proposals.removeApplied(sequence, Proposals.Sent::commands)) {
             callbacks.fail(
                     command.future,
                     new ConsensusException.OutcomeUnknown("applied, but its reply is no longer stored"));

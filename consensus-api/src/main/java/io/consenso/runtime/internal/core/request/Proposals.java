@@ -10,12 +10,14 @@ import io.consenso.internal.flow.SendQueue;
 import io.consenso.internal.flow.Window;
 import io.consenso.runtime.internal.core.request.LocalRequests.Wake;
 import io.consenso.spi.MemoryBudget;
+import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,7 @@ public final class Proposals {
     /** If commands wait because too many are under way, this wakes the loop lane at the next answer. */
     private @Nullable Runnable whenAnswered;
 
-    // Copies that need no lock. Each change of waiting or sent ends with publish(), which updates them.
+    // Copies that need no lock. Whatever adds or removes a command ends with publish(), which updates them.
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong head = new AtomicLong(1);
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -82,10 +84,17 @@ public final class Proposals {
                             count() + " commands of " + bytes + " bytes are unanswered on this replica")
                     : MemoryReservation.refusal();
         }
-        Wake wake = announcement.add(waiting.isEmpty(), count() == 0, isBatch);
+        boolean isFirst = waiting.isEmpty();
+        Wake wake = announcement.add(isFirst, count() == 0, isBatch);
         waiting.add(command);
         bytes += command.bytes();
         publish();
+        if (isFirst) {
+            // If the caller finds a run scheduled, it schedules no other. That run takes no lock unless it sees a
+            // waiting
+            // command, so the copies must be visible before the caller looks. Leaving the lock does not ensure that.
+            VarHandle.fullFence();
+        }
         return wake;
     }
 
@@ -174,13 +183,19 @@ public final class Proposals {
         return new Sent(sent.first(), commands);
     }
 
-    /** Removes the commands below {@code end}, because the group has applied them. Some may have left before. */
-    Sent removeApplied(long end) {
-        Sent applied;
+    /**
+     * Removes the commands below {@code end}, because the group has applied them. Some may have left before.
+     *
+     * @param receiver gets them under the lock, before another thread can see that they have left
+     */
+    <T> T removeApplied(long end, Function<Sent, T> receiver) {
+        T received;
         Runnable sendMore;
         synchronized (this) {
             waiting.answered(end, clock.getAsLong());
-            applied = new Sent(sent.first(), removeUpTo(end));
+            Sent applied = new Sent(sent.first(), takeUpTo(end));
+            received = receiver.apply(applied);
+            release(applied.commands());
             announcement.answered(applied.commands().size());
             sendMore = whenAnswered;
             whenAnswered = null;
@@ -188,7 +203,7 @@ public final class Proposals {
         if (sendMore != null) {
             sendMore.run();
         }
-        return applied;
+        return received;
     }
 
     /** Returns the sent commands whose deadline has passed since the last call. */
@@ -235,12 +250,17 @@ public final class Proposals {
 
     /** Removes and returns the sent commands below this number. */
     synchronized List<Proposal> removeUpTo(long end) {
+        List<Proposal> removed = takeUpTo(end);
+        release(removed);
+        return removed;
+    }
+
+    private List<Proposal> takeUpTo(long end) {
         int size = (int) Math.max(0, Math.min(end, sent.end()) - sent.first());
         List<Proposal> removed = new ArrayList<>(size);
         while (removed.size() < size) {
             removed.add(sent.removeFirst());
         }
-        release(removed);
         return removed;
     }
 
