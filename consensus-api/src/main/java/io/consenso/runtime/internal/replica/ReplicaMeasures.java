@@ -3,12 +3,12 @@
 package io.consenso.runtime.internal.replica;
 
 import io.consenso.ReplicatedState;
-import io.consenso.client.LearnerLag;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.internal.metrics.SampledLatency;
+import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.core.request.RequestCounts;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.spi.SnapshotStore;
@@ -49,7 +49,7 @@ final class ReplicaMeasures extends ReplicaFigures {
             case SHEDDING_COMMANDS ->
                 parts.loop.batcher().shedding().map(Capacity::perSecond).orElse(0.0);
             case SHEDDING_QUERIES ->
-                parts.requests.reads().shedRate(parts.loop.context().host().nanoTime());
+                parts.requests.queryLoad().shedRate(parts.loop.context().host().nanoTime());
             case COMMAND_MAX_SECONDS ->
                 counts.commands().maxSeconds(parts.loop.context().host().nanoTime());
             case QUERY_MAX_SECONDS ->
