@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spi;
 
+import io.consenso.internal.race.Racy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -224,7 +225,7 @@ public final class MemoryBudget {
         return shares.stream().mapToLong(value).sum();
     }
 
-    /** Its lock guards all changes of it and its accounts. The volatile fields are also read without the lock. */
+    /** Its lock guards it and its accounts. */
     private static final class Share {
         private final long reserve;
         private final Set<Account> modestWaiters = new LinkedHashSet<>();
@@ -232,7 +233,10 @@ public final class MemoryBudget {
         private volatile long bytesMax;
         private volatile long used;
         private volatile long refusals;
-        private volatile long usedByModest;
+
+        @Racy("hasRoom reads it without the lock, and its answer is only a hint")
+        private long usedByModest;
+
         private long addedBytes;
 
         Share(long bytesMax) {
@@ -255,6 +259,7 @@ public final class MemoryBudget {
         synchronized void add(Account account, long bytes) {
             long before = account.held;
             long after = before + bytes;
+            // First, so that the volatile fields publish it to hasRoom.
             usedByModest += (after <= MODEST_BYTES ? after : 0) - (before <= MODEST_BYTES ? before : 0);
             account.held = after;
             used += bytes;

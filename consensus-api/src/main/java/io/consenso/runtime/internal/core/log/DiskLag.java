@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.core.log;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
-import io.consenso.internal.calls.Racy;
+import io.consenso.internal.race.Racy;
 
 /**
  * Tells the engine of a leader how long its disk lags: it completes no write, although the other replicas have committed
