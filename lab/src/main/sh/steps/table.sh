@@ -129,6 +129,8 @@ disks='consensus-storage-rocksdb/.*/(PowerLoss|FailingDisk)Test'
 step release seeds-disks     240 cc new_seeds SEED 2    "$disks"
 step release seeds-archive   180 -  new_seeds SEED 10   '.*/ArchiveTrialTest'
 step release seeds-standby   180 -  new_seeds SEED 30   '.*/StandbyTrialTest'
+step release seeds-races     600 -  lab/check races --seed=SEED --seeds=3
+step soak    seeds-races     1800 - lab/check races --seed=SEED --seeds=10
 step soak    seeds-disks     600 cc new_seeds SEED 10   "$disks"
 step soak    seeds-archive   600 -  new_seeds SEED 50   '.*/ArchiveTrialTest'
 step soak    seeds-standby   600 -  new_seeds SEED 200  '.*/StandbyTrialTest'
