@@ -26,7 +26,9 @@ final class Watchers {
     private final Map<QueueKey, List<Runnable>> firsts = new ConcurrentSkipListMap<>();
     private final AtomicLong mapWatchersAdded = new AtomicLong();
     private final Runnable queueAdded;
-    private volatile long selectedFor = Long.MAX_VALUE;
+
+    /** Only a {@link RemoteState} changes it. Its lock is held then, and also while its view reports a change. */
+    private long selectedFor = Long.MAX_VALUE;
 
     /**
      * @param number {@link #mapWatchersAdded} before it was added

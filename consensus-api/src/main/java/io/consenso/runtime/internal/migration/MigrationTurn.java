@@ -69,8 +69,11 @@ public final class MigrationTurn extends LoopTask {
     /** Whether the failure comes from a round, so that further parts do not disprove it. */
     private boolean awaitsMembers;
 
-    /** Whether the last plan was put off, because this build is still checking the earlier parts. */
-    private volatile boolean isChecking;
+    /**
+     * Whether the last plan was put off, because this build is still checking the earlier parts. The apply lane sets it
+     * before it completes the plan, and the loop reads it afterwards.
+     */
+    private boolean isChecking;
 
     private long partIndex;
     private boolean areCommandsNext;

@@ -54,7 +54,7 @@ public final class MemberCalls implements Transport.Receiver {
     private final Map<Long, Call> open = new LinkedHashMap<>();
     private boolean isClosed;
 
-    /** Lane only. */
+    /** Lane only, until the lane has ended. */
     private static final class Call {
         private final MemberCall.Builder frame;
         private final Optional<PeerId> member;
@@ -62,7 +62,7 @@ public final class MemberCalls implements Transport.Receiver {
         private long deadlineNanos;
 
         /** The member that may have begun the request. */
-        private volatile @Nullable PeerId executor;
+        private @Nullable PeerId executor;
 
         Call(MemberCall.Builder frame, Optional<PeerId> member, long deadlineNanos) {
             this.frame = frame;

@@ -74,7 +74,9 @@ public final class StateCheck implements StatePart, OtherCapture {
     private volatile long wanted;
 
     private volatile boolean holdsSnapshot;
-    private volatile long repeated;
+
+    /** The index of the check that the replay repeats. It is set before the replica starts. */
+    private long repeated;
 
     public StateCheck(TaskContext loop, StateAccess apply, DigestComparison comparison, StateEffects stateEffects) {
         this.comparison = comparison;
