@@ -3,6 +3,7 @@
 package io.consenso.client;
 
 import io.consenso.ConsensusException;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.proto.ClientRequest;
 import java.util.function.Function;
@@ -29,7 +30,11 @@ final class CallRequest<T> extends Request<T> implements Calls.Caller {
             long startNanos,
             Function<Calls.Answer, T> decode) {
         // Each subscription always has one request, and their number has a limit of its own.
-        super(request.getQuery().getQuery().size(), !request.getFeed().hasFrom(), startNanos + limitNanos);
+        super(
+                LibraryCalls.originOf(null),
+                request.getQuery().getQuery().size(),
+                !request.getFeed().hasFrom(),
+                startNanos + limitNanos);
         this.calls = calls;
         this.completions = completions;
         this.request = request;

@@ -207,8 +207,11 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     private CompletableFuture<Bytes> submitCommand(Bytes command, int version) {
         Surroundings.requireStack();
-        Request<Bytes> request =
-                commands.request(command, version, host.nanoTime() + WaitedTime.remainingOf(timeoutNanos));
+        Request<Bytes> request = commands.request(
+                command,
+                LibraryCalls.originOf(command),
+                version,
+                host.nanoTime() + WaitedTime.remainingOf(timeoutNanos));
         submissions.add(request);
         return request.future;
     }
@@ -235,7 +238,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         Surroundings.requireStack();
         ClientQuery.Builder request = ClientQuery.newBuilder()
                 .setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()))
-                .setRenewsLease(LibraryCalls.origin().isRenewal() && !LibraryCalls.isBesideRenewal(query));
+                .setRenewsLease(LibraryCalls.originOf(query).isRenewal());
         if (mode.trustsLease()) {
             request.setLease(true);
         } else if (mode.ageMax().isPresent()) {

@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.internal.calls.Origin;
 import io.consenso.internal.calls.SlowLog;
 import io.consenso.internal.codec.DownConversion;
 import io.consenso.internal.flow.SendQueue;
@@ -86,8 +87,8 @@ final class Commands {
         /** A command that a renewal has passed can expire before it, and then keeps its place. */
         private boolean isFinished;
 
-        Pending(Bytes command, int version, long deadlineNanos) {
-            super(command.length(), true, deadlineNanos);
+        Pending(Bytes command, Origin origin, int version, long deadlineNanos) {
+            super(origin, command.length(), true, deadlineNanos);
             this.command = command;
             this.version = version;
         }
@@ -176,8 +177,8 @@ final class Commands {
     }
 
     /** Returns a request that has not begun. Any thread. */
-    Request<Bytes> request(Bytes command, int version, long deadlineNanos) {
-        return new Pending(command, version, deadlineNanos);
+    Request<Bytes> request(Bytes command, Origin origin, int version, long deadlineNanos) {
+        return new Pending(command, origin, version, deadlineNanos);
     }
 
     private void add(Pending command, long nowNanos) {

@@ -4,7 +4,6 @@ package io.consenso.client;
 
 import io.consenso.ForeignText;
 import io.consenso.internal.calls.Callback;
-import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.internal.calls.Origin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -15,8 +14,8 @@ import org.slf4j.Logger;
 abstract class Request<T> extends Callback {
     private static final Logger LOG = ForeignText.logger(Client.class);
 
-    final Origin origin = LibraryCalls.origin();
-    final CompletableFuture<T> future = origin.newFuture();
+    final Origin origin;
+    final CompletableFuture<T> future;
     final int bytes;
     final long deadlineNanos;
 
@@ -34,7 +33,9 @@ abstract class Request<T> extends Callback {
     private Consumer<Request<?>> release = request -> {};
 
     /** @param isCounted whether it takes a place among the pending requests */
-    Request(int bytes, boolean isCounted, long deadlineNanos) {
+    Request(Origin origin, int bytes, boolean isCounted, long deadlineNanos) {
+        this.origin = origin;
+        future = origin.newFuture();
         this.bytes = bytes;
         this.deadlineNanos = deadlineNanos;
         isReleased = !isCounted;

@@ -141,7 +141,7 @@ final class Submissions implements CallbackExecutor.Batch {
 
     /** Replies that wait behind a callback keep their places. They must not stop the coordination client. */
     private boolean tryReserve(Request<?> request) {
-        return (request.origin.isRenewal() && renewals.tryTake(request.future))
+        return (request.origin.hasReserve() && renewals.tryTake(request.future))
                 || (request.isOfLibrary()
                         && pendingOfLibrary < pending
                         && pendingOfLibrary < Math.min(LIBRARY_RESERVE, options.pendingMax()));

@@ -56,7 +56,7 @@ public final class CallTracing {
 
     /** Returns whether to trace this thread's call. The library's own polls and renewals would flood the traces. */
     public boolean isOn() {
-        return tracer != null && LibraryCalls.origin() == Origin.APPLICATION;
+        return tracer != null && LibraryCalls.originOf(null) == Origin.APPLICATION;
     }
 
     public <T> CompletableFuture<T> command(Supplier<CompletableFuture<T>> call) {

@@ -23,20 +23,14 @@ public final class LibraryCalls {
 
     private LibraryCalls() {}
 
-    /** Returns the origin of a request that this thread makes now. */
-    public static Origin origin() {
+    /** Returns the origin of a request that this thread makes now. A call without bytes passes null. */
+    @SuppressWarnings("ReferenceEquality") // another request may have the same bytes as the renewal
+    public static Origin originOf(@Nullable Bytes request) {
         Call call = CALL.get();
-        return call == null ? Origin.APPLICATION : call.origin();
-    }
-
-    /**
-     * Returns whether this thread renews a lease with another object. A wrapper may submit requests of its own during a
-     * renewal, and these must not pass earlier ones.
-     */
-    @SuppressWarnings("ReferenceEquality") // the other request may have the same bytes
-    public static boolean isBesideRenewal(Bytes request) {
-        Call call = CALL.get();
-        return call != null && call.origin().isRenewal() && call.renewal() != request;
+        if (call == null) {
+            return Origin.APPLICATION;
+        }
+        return call.renewal() == null || call.renewal() == request ? call.origin() : Origin.BESIDE_RENEWAL;
     }
 
     /** Marks the request that the call makes on this thread. */

@@ -79,7 +79,7 @@ public final class VirtualCallers {
     public void add(int length, CompletableFuture<?> future, Origin origin, Runnable submission) {
         ConsensusException reason = closed;
         int before = count.get();
-        boolean isFull = origin.isRenewal()
+        boolean isFull = origin.hasReserve()
                 ? before - RenewalReserve.PLACES >= countMax
                 : before >= countMax || (before > 0 && bytes.get() + length > bytesMax);
         if (reason != null) {

@@ -77,7 +77,7 @@ final class ReplicaReads {
             @Nullable Function<StateView, Bytes> function,
             @Nullable Runnable atBarrier) {
         Surroundings.requireStack();
-        Origin origin = LibraryCalls.origin();
+        Origin origin = LibraryCalls.originOf(query);
         CompletableFuture<Bytes> future = origin.newFuture();
         try {
             kind.requireServes(context.self(), leader);

@@ -135,7 +135,7 @@ public final class RunningReplica implements ServedReplica {
 
     private CompletableFuture<Bytes> propose(Bytes command, Proposal.@Nullable Condition condition) {
         Surroundings.requireStack();
-        Origin origin = LibraryCalls.origin();
+        Origin origin = LibraryCalls.originOf(command);
         CompletableFuture<Bytes> future = origin.newFuture();
         try {
             setup.kind().requireServes(context.self(), leader);
@@ -165,7 +165,7 @@ public final class RunningReplica implements ServedReplica {
     /** Makes a rare call for the application, after the requests that it has submitted before. */
     public <T> CompletableFuture<T> administer(Supplier<CompletableFuture<T>> call) {
         try {
-            context.callbacks().requireRoom(LibraryCalls.origin());
+            context.callbacks().requireRoom(LibraryCalls.originOf(null));
         } catch (ConsensusException refused) {
             return CompletableFuture.failedFuture(refused);
         }

@@ -23,7 +23,7 @@ import java.util.Optional;
 public final class Forwarder {
     private final ReplicaContext context;
     private final LocalRequests requests;
-    private final ProposalSender proposals;
+    private final ProposalSender commands;
     private final OwnSession own;
     private final Runnable wake;
 
@@ -40,7 +40,7 @@ public final class Forwarder {
     public Forwarder(ReplicaContext context, LocalRequests requests, Runnable wake) {
         this.context = context;
         this.requests = requests;
-        proposals = requests.sender();
+        commands = requests.sender();
         own = requests.session();
         this.wake = wake;
         windowBytes = context.node().budget().bytesMax(MemoryBudget.Use.FORWARDED) / 3;
@@ -48,7 +48,7 @@ public final class Forwarder {
 
     /** Sends unsent commands if a leader is known. If it sends none, reports expired commands to the leader. */
     public void forward(Optional<PeerId> leader, Sender sender, long nowNanos) {
-        if ((!isFloorStale && !proposals.hasUnsent())
+        if ((!isFloorStale && !commands.hasUnsent())
                 || leader.isEmpty()
                 || leader.get().equals(context.self())) {
             return;
@@ -62,7 +62,7 @@ public final class Forwarder {
             send(block.get(), leader.get(), sender);
         }
         if (isFloorStale && own.id() != 0) {
-            send(proposals.floor(own.id()), leader.get(), sender);
+            send(commands.floor(own.id()), leader.get(), sender);
         }
     }
 
@@ -75,7 +75,7 @@ public final class Forwarder {
     /** Prepares to send all unanswered commands again, because the previous leader may have lost them. */
     public void leaderChanged() {
         own.askAgain();
-        proposals.resend();
+        commands.resend();
         asking.reset();
     }
 
@@ -86,7 +86,7 @@ public final class Forwarder {
 
     /** Checks whether the sent commands have arrived, if none was answered for too long. */
     public void askForLost(long nowNanos, Optional<PeerId> leader, Sender sender) {
-        long head = proposals.firstAwaited();
+        long head = commands.firstAwaited();
         if (head == 0 && headSeen == 0) {
             return;
         }
@@ -100,7 +100,7 @@ public final class Forwarder {
                 && own.id() != 0) {
             quietSinceNanos = nowNanos;
             asking.grow();
-            send(proposals.inquiry(own.id()), leader.get(), sender);
+            send(commands.inquiry(own.id()), leader.get(), sender);
         }
     }
 }

@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.core.request;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
-import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.internal.calls.Origin;
 import io.consenso.internal.flow.SendQueue;
 import java.util.Optional;
@@ -21,7 +20,6 @@ public final class Proposal implements SendQueue.Item {
     final Origin origin;
     final @Nullable Condition condition;
     private final long deadlineNanos;
-    private final boolean isRenewal;
 
     /** At least 1 once the command has a sequence number. Loop lane only. */
     int sendings;
@@ -34,7 +32,6 @@ public final class Proposal implements SendQueue.Item {
         Optional<ConsensusException> refusal();
     }
 
-    /** Call it on the thread that proposes the command. */
     public Proposal(
             Bytes command,
             CompletableFuture<Bytes> future,
@@ -46,7 +43,6 @@ public final class Proposal implements SendQueue.Item {
         this.origin = origin;
         this.deadlineNanos = deadlineNanos;
         this.condition = condition;
-        isRenewal = origin.isRenewal() && !LibraryCalls.isBesideRenewal(command);
     }
 
     @Override
@@ -61,7 +57,7 @@ public final class Proposal implements SendQueue.Item {
 
     @Override
     public boolean isRenewal() {
-        return isRenewal;
+        return origin.isRenewal();
     }
 
     long cost() {

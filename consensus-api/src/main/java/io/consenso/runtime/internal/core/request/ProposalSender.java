@@ -62,6 +62,7 @@ public final class ProposalSender {
 
         private record Refusal(Proposal command, ConsensusException reason) {}
 
+        /** Returns whether the command must not be sent. If so, it fails after the lock is released. */
         boolean refuses(Proposal command) {
             Optional<ConsensusException> reason =
                     command.condition == null ? Optional.empty() : command.condition.refusal();

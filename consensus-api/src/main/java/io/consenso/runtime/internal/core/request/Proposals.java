@@ -90,9 +90,8 @@ public final class Proposals {
         bytes += command.bytes();
         publish();
         if (isFirst) {
-            // If the caller finds a run scheduled, it schedules no other. That run takes no lock unless it sees a
-            // waiting
-            // command, so the copies must be visible before the caller looks. Leaving the lock does not ensure that.
+            // If the caller finds a run scheduled, it schedules no other. That run takes no lock unless it sees
+            // a waiting command, so the copies must be visible first. Leaving the lock does not ensure that.
             VarHandle.fullFence();
         }
         return wake;
@@ -107,7 +106,7 @@ public final class Proposals {
     }
 
     private boolean tryReserve(Proposal command) {
-        boolean isTaken = command.isRenewal() && renewals.tryTake(command.future);
+        boolean isTaken = command.origin.hasReserve() && renewals.tryTake(command.future);
         if (isTaken) {
             memory.take(command.cost());
         }

@@ -103,7 +103,7 @@ class HeldCommandsTest extends ClusterTest<JournalMachine> {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"LEADER", "FOLLOWER"})
+    @EnumSource
     void aCommandThatAWrapperAddsToARenewalKeepsItsOrder(From from) {
         begin(from);
         burst(300, 4);
