@@ -6,14 +6,11 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** Collects what one run of a trial does. It needs no lock, because the simulator runs one thread at a time. */
 final class Detector {
-    private final Map<Object, Memory> processes = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Memory> processes = new IdentityHashMap<>();
     private final Map<List<Site>, Race> races = new LinkedHashMap<>();
-    private final Consumer<Race> onRace = race ->
-            races.putIfAbsent(List.of(race.earlier().site(), race.later().site()), race);
     private final Map<String, Boolean> guards;
     private long usesOnLanes;
     private long usesOnTransport;
@@ -33,7 +30,11 @@ final class Detector {
             case Actor.APPLICATION -> {}
             default -> usesOnLanes++;
         }
-        variable.check(actor, site, onRace);
+        variable.check(actor, site, this::onRace);
+    }
+
+    private void onRace(Race race) {
+        races.putIfAbsent(List.of(race.earlier().site(), race.later().site()), race);
     }
 
     void order(Actor actor, Variable guard, Site site) {

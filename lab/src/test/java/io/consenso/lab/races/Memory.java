@@ -3,16 +3,15 @@
 package io.consenso.lab.races;
 
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The actors and the variables of one simulated process. */
 final class Memory {
-    private final Map<Object, Actor> actors = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Actor> actors = new IdentityHashMap<>();
 
     /** The first variable of each object. The others follow through {@link Variable#next}. */
-    private final Map<Object, Variable> variables = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Variable> variables = new IdentityHashMap<>();
 
     // A method mostly uses several fields of the same object, so the last look-up is kept.
     private @Nullable Object lastObject;
