@@ -285,6 +285,22 @@ final class EraseCommandTest {
     }
 
     @Test
+    void anIdleGroupDoesNotWaitForTheViewOfAFinishedQuery() throws Exception {
+        Replica a = startGroup();
+        run(a, "put kept yes", "put v $value", "delete v");
+
+        // An entry releases the view, and the seal of the last command may arrive during the first rounds.
+        for (int round = 0; round < 4; round++) {
+            assertThat(a.read(TableView.class, view -> view.get(People.ROWS, "kept"))
+                            .join())
+                    .contains("yes");
+            assertThat(a.admin().eraseDeleted()).succeedsWithin(Duration.ofSeconds(30));
+        }
+
+        assertThat(search(work.resolve("data"))).isEmpty();
+    }
+
+    @Test
     void theArchiveLosesErasedDataWhenItsEarlierSnapshotsExpire() throws Exception {
         options.archiveRetention(Duration.ofSeconds(2));
         Path archive = work.resolve("archive");

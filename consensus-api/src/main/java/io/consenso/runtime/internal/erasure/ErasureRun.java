@@ -66,7 +66,11 @@ final class ErasureRun {
             ended.complete(true);
             lane.close();
         } else if (step.isOnApplyLane()) {
-            apply.afterCurrentWork(() -> attempt(step));
+            apply.afterCurrentWork(() -> {
+                // Later steps wait for older views, and an idle replica would keep the view of its last query.
+                apply.outdateViews();
+                attempt(step);
+            });
         } else {
             attempt(step);
         }

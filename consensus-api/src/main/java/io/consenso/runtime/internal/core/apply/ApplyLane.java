@@ -412,7 +412,8 @@ public final class ApplyLane implements StateRestore {
         views().ifPresentOrElse(open -> open.afterLast(task), task);
     }
 
-    private void outdateViews() {
+    @Override
+    public void outdateViews() {
         if (views != null) {
             views.outdate();
         }

@@ -39,5 +39,8 @@ public interface StateRestore extends StateAccess {
     /** Runs the task when no view is open: now, or on the thread that releases the last one. */
     void afterLastView(Runnable task);
 
+    /** Gives later readers a new view, so that the present one is released after its last user. */
+    void outdateViews();
+
     boolean isStopped();
 }
