@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the calls that {@link LibraryProbes} and {@link SimulatorProbes} insert. Code outside of a simulated process is
- * ignored. The state is static, so a JVM checks one run at a time.
+ * Receives the calls that {@link LibraryProbes} and {@link SimulatorProbes} insert. Code outside of a simulated process
+ * is ignored. The state is static, so a JVM checks one run at a time.
  */
 public final class Hooks {
     private static final String LOCK = "a lock";

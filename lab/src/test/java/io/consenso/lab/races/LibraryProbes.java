@@ -109,7 +109,9 @@ final class LibraryProbes {
                 && CONTAINER.matcher(call.owner).matches();
     }
 
-    /** The receiver lies below the arguments, so they move to new locals meanwhile. An updater uses its first argument. */
+    /**
+     * The receiver lies below the arguments, so they move to new locals meanwhile. An updater uses its first argument.
+     */
     private void watchCall(MethodInsnNode call) {
         Type[] arguments = Type.getArgumentTypes(call.desc);
         boolean isUpdater = call.owner.endsWith("FieldUpdater");
@@ -131,7 +133,9 @@ final class LibraryProbes {
         code.insertBefore(call, probe);
     }
 
-    /** A synchronized method has no instructions for its lock. It takes it at the start, and an exception releases it. */
+    /**
+     * A synchronized method has no instructions for its lock. It takes it at the start, and an exception releases it.
+     */
     private void watchEntryAndExceptions() {
         LabelNode start = new LabelNode();
         LabelNode end = new LabelNode();

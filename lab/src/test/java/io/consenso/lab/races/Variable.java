@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field, the lock or the content of one object. A plain variable remembers its last uses, and finds races among them. A
- * lock, a volatile field or a concurrent object orders the actors that use it.
+ * A field, the lock or the content of one object. A plain variable remembers its last uses, and finds races among them.
+ * A lock, a volatile field or a concurrent object orders the actors that use it.
  */
 final class Variable {
     private static final Use[] NONE = {};
@@ -16,7 +16,9 @@ final class Variable {
     final String subject;
     final @Nullable Variable next;
 
-    /** The name in a report. For the content of a collection, it becomes that of the field that holds the collection. */
+    /**
+     * The name in a report. For the content of a collection, it becomes that of the field that holds the collection.
+     */
     String name;
 
     /** Whether this is the content of a collection whose field is marked as racy. */

@@ -16,14 +16,18 @@ import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.InsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
-/** Loads its own copy of each class of the project, and inserts the probes. Only this package is shared with the parent. */
+/**
+ * Loads its own copy of each class of the project, and inserts the probes. Only this package is shared with the parent.
+ */
 final class WatchingLoader extends ClassLoader {
     private final DeclaredFields fields = new DeclaredFields(this::classFile);
     private final Optional<String> unlocked;
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private volatile boolean hasRemovedLock;
 
-    /** @param unlocked the simple name of a class that loses all its locks, with its nested classes, as a planted bug */
+    /**
+     * @param unlocked the simple name of a class that loses all its locks, with its nested classes, as a planted bug
+     */
     WatchingLoader(Optional<String> unlocked) {
         super(WatchingLoader.class.getClassLoader());
         this.unlocked = unlocked;
