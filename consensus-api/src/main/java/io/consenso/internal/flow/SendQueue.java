@@ -3,6 +3,7 @@
 package io.consenso.internal.flow;
 
 import io.consenso.ConsensusException;
+import io.consenso.internal.race.Racy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,10 @@ public final class SendQueue<T extends SendQueue.Item> {
     private final ArrayDeque<T> urgent = new ArrayDeque<>(0);
 
     private long commands;
+
+    @Racy("another thread reads it only as a hint for the health")
     private long bytes;
+
     private long lastDeadlineNanos;
     private long renewsUntilNanos = Long.MIN_VALUE;
     private boolean hasRenewal;
