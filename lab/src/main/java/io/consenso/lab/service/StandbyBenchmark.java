@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.benchmark;
+package io.consenso.lab.service;
 
 import static io.consenso.tests.processes.cluster.Checks.print;
 import static io.consenso.tests.processes.cluster.Checks.require;
