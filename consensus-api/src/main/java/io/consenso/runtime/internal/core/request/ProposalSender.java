@@ -56,11 +56,16 @@ public final class ProposalSender {
 
     /** Collects consecutive commands up to a limit of bytes, but at least one. */
     static final class Block {
-        private final List<Proposal> commands = new ArrayList<>();
+        private final List<Proposal> commands;
         private final List<Refusal> refusals = new ArrayList<>();
         private int room;
 
         private record Refusal(Proposal command, ConsensusException reason) {}
+
+        private Block(int bytesMax, long commandsExpected) {
+            room = bytesMax;
+            commands = new ArrayList<>((int) Math.max(1, Math.min(256, commandsExpected)));
+        }
 
         /** Returns whether the command must not be sent. If so, it fails after the lock is released. */
         boolean refuses(Proposal command) {
@@ -86,8 +91,7 @@ public final class ProposalSender {
             return Optional.empty();
         }
         long floor = skipAnswered();
-        Block block = new Block();
-        block.room = bytesLimit;
+        Block block = new Block(bytesLimit, proposals.count() - (next - floor));
         while (!repeats.isEmpty() && block.tryAdd(repeats.element())) {
             dropRepeat();
         }
