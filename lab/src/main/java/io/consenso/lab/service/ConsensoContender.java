@@ -1,0 +1,122 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.consenso.examples.LocalProcess;
+import io.consenso.examples.Protocol;
+import io.consenso.lab.measure.CpuTime;
+import java.io.File;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Three processes of {@link ServiceNode}. The requests come from the threads of the leader. */
+final class ConsensoContender implements Contender {
+    private static final int WARM_UP_TURN_SECONDS = 2;
+
+    private final Setup setup;
+    private final Protocol engine;
+    private final Optional<String> otherBuild;
+    private final Path directory;
+    private final List<Process> nodes = new ArrayList<>();
+
+    /** @param otherBuild a class path that takes precedence over the classes of this build */
+    ConsensoContender(Setup setup, Protocol engine, Optional<String> otherBuild, Path directory) {
+        this.setup = setup;
+        this.engine = engine;
+        this.otherBuild = otherBuild;
+        this.directory = directory;
+    }
+
+    @Override
+    public void prepare(List<Mix> mixes) throws Exception {
+        List<Integer> ports = Setup.freePorts();
+        String peers = "a=127.0.0.1:" + ports.get(0) + ",b=127.0.0.1:" + ports.get(1) + ",c=127.0.0.1:" + ports.get(2);
+        Files.createDirectories(directory);
+        for (String id : List.of("a", "b", "c")) {
+            start(id, peers);
+        }
+        for (boolean isIndexed : mixes.stream().map(Mix::isPayments).distinct().toList()) {
+            ask(leader(), "open " + isIndexed);
+        }
+        for (int turn = 0; turn * WARM_UP_TURN_SECONDS < setup.warmUpSeconds(); turn++) {
+            request(mixes.get(turn % mixes.size()), WARM_UP_TURN_SECONDS);
+        }
+    }
+
+    private void start(String id, String peers) throws IOException {
+        List<String> arguments = List.of(
+                id,
+                peers,
+                directory.resolve(id).toString(),
+                engine.word(),
+                String.valueOf(setup.rows()),
+                String.valueOf(setup.threads()));
+        List<String> command = new ArrayList<>(LocalProcess.java(ServiceNode.class, arguments));
+        int classPath = command.indexOf("-cp") + 1;
+        otherBuild.ifPresent(first -> command.set(classPath, first + File.pathSeparator + command.get(classPath)));
+        nodes.add(new ProcessBuilder(command)
+                .redirectError(directory.resolve(id + ".log").toFile())
+                .start());
+    }
+
+    /** Release 0.6 has no idempotency keys. */
+    @Override
+    public boolean supports(Mix mix) {
+        return !mix.isPayments() || !directory.toString().endsWith("@0.6");
+    }
+
+    @Override
+    public Turn run(Mix mix, double seconds) throws Exception {
+        CpuTime cpu = new CpuTime(nodes.stream().map(Process::toHandle).toList());
+        double[] answer = request(mix, seconds);
+        Setup.awaitQuietMachine();
+        return new Turn(
+                answer[0] * 1e9 / answer[1],
+                (double) cpu.used().workNanos() / 1e3 / answer[0],
+                answer[2] / 1e3,
+                mix.readPercent == 0 ? answer[3] / 1e6 : Double.NaN);
+    }
+
+    private double[] request(Mix mix, double seconds) throws Exception {
+        return Arrays.stream(ask(leader(), mix.word() + " " + (long) (seconds * 1e9)).split(" ", -1))
+                .mapToDouble(Double::parseDouble)
+                .toArray();
+    }
+
+    private Process leader() throws Exception {
+        for (int attempt = 0; attempt < 600; attempt++) {
+            for (Process node : nodes) {
+                if (Boolean.parseBoolean(ask(node, "leads"))) {
+                    return node;
+                }
+            }
+            Thread.sleep(100);
+        }
+        throw new IOException("no leader after a minute");
+    }
+
+    private static String ask(Process node, String request) throws IOException {
+        Writer out = node.outputWriter(UTF_8);
+        out.write(request + "\n");
+        out.flush();
+        for (String line; (line = node.inputReader(UTF_8).readLine()) != null; ) {
+            if (line.startsWith(ServiceNode.ANSWER)) {
+                return line.substring(ServiceNode.ANSWER.length());
+            }
+        }
+        throw new IOException("a node has ended during '" + request + "'");
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(node -> node.destroyForcibly().onExit().join());
+    }
+}
