@@ -243,6 +243,11 @@ abstract class JsonContract extends CodecContract {
     }
 
     @Test
+    void aReplacementCharacterIsNoSignOfDamage() {
+        assertText(sample(Names.class, new Names("\uFFFD")), "{'eTag':'\uFFFD','getCount':1,'isOpen':true,'xPos':2}");
+    }
+
+    @Test
     void takesSettings() {
         assertThatThrownBy(() -> codec(Link.class)).hasMessageContaining("give it a serializer");
         assertText(new Sample<>(customized(), new Link(URI.create("urn:a"))), "{'home_page':'urn:a'}");
