@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ final class BufferedRows {
 
     private int indexed;
     private long heapBytes;
+
+    /** The sorted rows that {@link #passSlice} has not passed yet. Null until its first call. */
+    private @Nullable List<Row> rest;
 
     void add(Row row) {
         rows.add(row);
@@ -63,6 +67,21 @@ final class BufferedRows {
             }
         }
         return sorted;
+    }
+
+    /**
+     * Passes the next sorted rows of about this size to the writer. Returns whether they were the last. No row may be
+     * added afterwards, but {@link #find} still finds all.
+     */
+    boolean passSlice(long bytes, Consumer<List<Row>> writer) {
+        List<Row> left = rest == null ? sorted() : rest;
+        int count = 0;
+        for (long taken = 0; count < left.size() && taken < bytes; count++) {
+            taken += left.get(count).heapBytes();
+        }
+        writer.accept(left.subList(0, count));
+        rest = left.subList(count, left.size());
+        return rest.isEmpty();
     }
 
     private int commonPrefixLength() {

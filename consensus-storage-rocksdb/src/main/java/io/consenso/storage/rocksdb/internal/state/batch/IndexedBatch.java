@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Holds the writes that are not in RocksDB yet, with one save point.
  *
  * <p>The <em>unsaved</em> writes come after the save point. They are sorted by key, and are rolled back if their
- * command is rejected. The <em>saved</em> writes wait in {@link BufferedRows} until the buffer is full, or until a
- * scan, a view or a capture needs them. A deleted range hides older rows, and goes to RocksDB at the next save point.
+ * command is rejected. The <em>saved</em> writes wait in {@link BufferedRows} until a scan, a view or a capture needs
+ * them. If the buffer fills first, the next commands write it in slices, so that none has to wait for all of it. A
+ * deleted range hides older rows, and goes to RocksDB at the next save point.
  *
  * <p>RocksDB's own indexed batch rebuilds its whole index at each rollback, so an entry with many rejected commands
  * would take quadratic time. Its iterators also must not be used across a write.
@@ -32,8 +33,15 @@ public final class IndexedBatch {
     private static final byte[] DELETION = new byte[0];
     private static final int SMALL_BUFFER_DIVISOR = 16;
 
+    /** Small enough that the command which writes a slice hardly waits. */
+    private static final int SLICE_BYTES = 128 << 10;
+
     private final StateDatabase database;
     private final Map<String, BufferedRows> saved = new HashMap<>();
+
+    /** The rows of a nearly full buffer, which go to RocksDB in slices. They are older than those in {@code saved}. */
+    private final Map<String, BufferedRows> draining = new HashMap<>();
+
     private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
     private final Map<String, TombstoneRanges> deleted = new HashMap<>();
     private final EarlyDeletions early;
@@ -144,9 +152,13 @@ public final class IndexedBatch {
 
     /** Returns the value at the save point, unless {@link #deleteEarly} has removed it. */
     public byte @Nullable [] getSaved(String family, byte[] key) {
-        BufferedRows buffered = saved.get(family);
-        Row row = buffered == null ? null : buffered.find(key);
+        Row row = find(saved.get(family), key);
+        row = row == null ? find(draining.get(family), key) : row;
         return row == null ? database.get(null, family, key) : row.value;
+    }
+
+    private static @Nullable Row find(@Nullable BufferedRows buffered, byte[] key) {
+        return buffered == null ? null : buffered.find(key);
     }
 
     /** Adds a write. Without a value, it deletes the key. */
@@ -206,18 +218,26 @@ public final class IndexedBatch {
         return unsavedBytes;
     }
 
-    /** Sets the save point. Writes a full buffer at once, which no view can notice: views are taken between entries. */
+    /** Sets the save point. May write to RocksDB, which no view can notice: views are taken between entries. */
     public void save() {
         if (!deleted.isEmpty()) {
             deleted.keySet().forEach(this::saveDeletedRanges);
         }
+        long bytesBefore = savedBytes;
         for (int i = 0; i < written.size(); i++) {
             save(written.get(i));
         }
         rollBack();
         database.setBuffered(savedBytes);
-        if (savedBytes >= database.bufferBytes() / (expectsMigration ? SMALL_BUFFER_DIVISOR : 1)) {
+        long bytesMax = database.bufferBytes() / (expectsMigration ? SMALL_BUFFER_DIVISOR : 1);
+        if (savedBytes >= bytesMax) {
             write();
+        } else if (!draining.isEmpty()) {
+            // At four times the speed of the commands, the old rows are gone before the last quarter is full.
+            writeSlice(draining.keySet().iterator().next(), Math.max(SLICE_BYTES, 4 * (savedBytes - bytesBefore)));
+        } else if (savedBytes >= bytesMax / 4 * 3) {
+            draining.putAll(saved);
+            saved.clear();
         }
     }
 
@@ -247,7 +267,12 @@ public final class IndexedBatch {
 
     /** Forgets the saved writes to a column family. */
     public void discard(String family) {
-        BufferedRows buffered = saved.remove(family);
+        discard(draining, family);
+        discard(saved, family);
+    }
+
+    private void discard(Map<String, BufferedRows> buffer, String family) {
+        BufferedRows buffered = buffer.remove(family);
         savedBytes -= buffered == null ? 0 : buffered.heapBytes();
         database.setBuffered(savedBytes);
     }
@@ -255,15 +280,24 @@ public final class IndexedBatch {
     /** Passes the saved writes to RocksDB. */
     public void write() {
         database.requireIntact();
+        List.copyOf(draining.keySet()).forEach(this::write);
         List.copyOf(saved.keySet()).forEach(this::write);
     }
 
     /** The rows stay until all are written, because a replica goes on if a query or a capture runs out of memory. */
     private void write(String family) {
+        writeSlice(family, Long.MAX_VALUE);
         BufferedRows buffered = saved.get(family);
         if (buffered != null) {
             database.write(family, buffered.sorted());
-            discard(family);
+            discard(saved, family);
+        }
+    }
+
+    private void writeSlice(String family, long bytes) {
+        BufferedRows buffered = draining.get(family);
+        if (buffered != null && buffered.passSlice(bytes, rows -> database.write(family, rows))) {
+            discard(draining, family);
         }
     }
 }

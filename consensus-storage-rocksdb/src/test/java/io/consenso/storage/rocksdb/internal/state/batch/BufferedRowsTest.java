@@ -5,7 +5,9 @@ package io.consenso.storage.rocksdb.internal.state.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -34,5 +36,21 @@ class BufferedRowsTest {
             assertThat(buffered.sorted())
                     .zipSatisfy(model.values(), (row, last) -> assertThat(row).isSameAs(last));
         }
+    }
+
+    @Test
+    void passesEachRowOnceAndFindsItUntilTheEnd() {
+        var buffered = new BufferedRows();
+        for (byte key = 9; key >= 0; key--) {
+            buffered.add(new Row(new byte[] {key}, null));
+        }
+        long threeRows = buffered.heapBytes() / 10 * 3;
+        List<List<Row>> slices = new ArrayList<>();
+        while (!buffered.passSlice(threeRows, slices::add)) {
+            assertThat(buffered.find(new byte[] {0})).isNotNull();
+        }
+
+        assertThat(slices).map(List::size).containsExactly(3, 3, 3, 1);
+        assertThat(slices.stream().flatMap(List::stream)).isEqualTo(buffered.sorted());
     }
 }
