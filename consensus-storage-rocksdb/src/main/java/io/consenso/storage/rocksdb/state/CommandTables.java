@@ -34,6 +34,8 @@ final class CommandTables implements Tables, Indexes.Rows {
     private static final int SMALL_RANGE_ROWS_MAX = 1_000;
     private static final long SMALL_RANGE_BYTES_MAX = 1 << 20;
 
+    private static final int READS_KEPT = 8;
+
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
 
     /** Names of tables and indexes. Static, so that the partitions of a node do not repeat a warning. */
@@ -44,6 +46,15 @@ final class CommandTables implements Tables, Indexes.Rows {
     private final Indexes indexes;
     private final int version;
     private final @Nullable Effects digest;
+
+    /** The last rows of indexed tables that this command has read and not changed since. A put needs them again. */
+    private final List<Read> reads = new ArrayList<>();
+
+    private record Read(String family, Row row) {
+        boolean isOf(String table, byte[] key) {
+            return Arrays.equals(row.key, key) && family.equals(table);
+        }
+    }
 
     /** Null until a scan needs it. */
     private @Nullable LaterWrites laterWrites;
@@ -62,7 +73,27 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
         requireOwner();
-        return indexes.decode(table, key, batch.get(database.familyOf(table.name()), table.storedKey(key, this)));
+        String family = database.familyOf(table.name());
+        byte[] storedKey = table.storedKey(key, this);
+        byte[] value = batch.get(family, storedKey);
+        if (!indexes.of(family).isEmpty()) {
+            reads.removeIf(read -> read.isOf(family, storedKey));
+            if (reads.size() == READS_KEPT) {
+                reads.remove(0);
+            }
+            reads.add(new Read(family, new Row(storedKey, value)));
+        }
+        return indexes.decode(table, key, value);
+    }
+
+    /** Returns the value of a row that is about to change. */
+    private byte @Nullable [] takeValue(String family, byte[] key) {
+        for (int i = 0; i < reads.size(); i++) {
+            if (reads.get(i).isOf(family, key)) {
+                return reads.remove(i).row().value;
+            }
+        }
+        return batch.get(family, key);
     }
 
     @Override
@@ -167,7 +198,9 @@ final class CommandTables implements Tables, Indexes.Rows {
     private void write(Table<?, ?> table, byte[] key, byte @Nullable [] value) {
         requireOwner();
         String family = database.familyOf(table.name());
-        List<Indexes.Change> changes = indexes.changes(batch, family, key, value);
+        List<Indexes.Change> changes = indexes.of(family).isEmpty()
+                ? List.of()
+                : indexes.changes(batch, family, key, takeValue(family, key), value);
         long bytes = Row.size(key, value);
         for (int i = 0; i < changes.size(); i++) {
             bytes += changes.get(i).isNote() ? 0 : changes.get(i).entry().heapBytes();
@@ -211,6 +244,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     @Override
     public <K, V> void deleteRange(Range<K, V> range) {
         requireOwner();
+        reads.clear();
         String table = database.familyOf(range.table().name());
         TableIndex<?, K, V> index = range.index();
         KeyRange keys = range.keys();
