@@ -79,6 +79,8 @@ final class NativeSettings implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinTopLevelIndexAndFilter(true)
+                // A read of a cold row asks the filter of every file in level 0.
+                .setPinL0FilterAndIndexBlocksInCache(true)
                 .setBlockSize(blockBytes(family));
     }
 
@@ -215,9 +217,9 @@ final class NativeSettings implements AutoCloseable {
         return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
     }
 
-    /** Each change of a timer reads one small row by its name, and must unpack the whole block if that is not cached. */
+    /** A read of one row must unpack its whole block if that is not cached. The rows of timers are the smallest. */
     private static long blockBytes(String family) {
-        return family.equals(ColumnFamilies.TIMER_NAMES) ? 2 << 10 : 8 << 10;
+        return family.equals(ColumnFamilies.TIMER_NAMES) ? 2 << 10 : ColumnFamilies.isTable(family) ? 4 << 10 : 8 << 10;
     }
 
     /** Rows arrive sorted, so the memtable should search from the previous one. This option has no setter. */
