@@ -167,6 +167,7 @@ step soak kubernetes-partitions 600 $cluster lab/check kubernetes --example=part
 tool() {
   step soak "tools-$1" 300 "$2" verdict lab/bench "${@:3}"
 }
+tool service         -    service --systems=consenso-raft,consenso-paxos --rows=1000 --warm-up=1 --seconds=1 --rounds=1
 tool throughput      -    throughput short systems=consenso-raft,limit-disk,limit-echo inflight=64 warmup=1 failovers=1 commands=1000
 tool groups          -    groups --engine=paxos --groups=4 --idle=8 --seconds=1
 tool old-groups      -    groups --systems=consenso-raft,consenso-raft@0.2 --groups=4 --seconds=1 --rounds=1

@@ -75,6 +75,8 @@ final class ConsensoContender implements Contender {
 
     @Override
     public Turn run(Mix mix, double seconds) throws Exception {
+        Setup.fillPageCache(directory, name -> name.endsWith(".sst"));
+        double[] unused = request(mix == Mix.SNAPSHOT_ZIPFIAN ? Mix.TRANSFERS_ZIPFIAN : mix, 1);
         CpuTime cpu = new CpuTime(nodes.stream().map(Process::toHandle).toList());
         double[] answer = request(mix, seconds);
         Setup.awaitQuietMachine();
@@ -86,7 +88,8 @@ final class ConsensoContender implements Contender {
     }
 
     private double[] request(Mix mix, double seconds) throws Exception {
-        return Arrays.stream(ask(leader(), mix.word() + " " + (long) (seconds * 1e9)).split(" ", -1))
+        return Arrays.stream(
+                        ask(leader(), mix.word() + " " + (long) (seconds * 1e9)).split(" ", -1))
                 .mapToDouble(Double::parseDouble)
                 .toArray();
     }

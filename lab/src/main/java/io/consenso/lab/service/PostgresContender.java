@@ -98,7 +98,8 @@ final class PostgresContender implements Contender {
         for (Mix mix : mixes) {
             chooseConnections(mix, Math.max(1, setup.warmUpSeconds() / 30));
         }
-        Printout.print("%s, with these connections: %s", call("postgres", "--version").strip(), connections);
+        Printout.print(
+                "%s, with these connections: %s", call("postgres", "--version").strip(), connections);
     }
 
     /** Also warms up. The first run of a mix writes whole pages to the log, and does not count. */
@@ -126,7 +127,10 @@ final class PostgresContender implements Contender {
 
     @Override
     public Turn run(Mix mix, double seconds) throws Exception {
-        double rate = bench(mix, connections.getOrDefault(mix, setup.threads()), (int) Math.ceil(seconds));
+        Setup.fillPageCache(directory, name -> name.contains("/base/"));
+        int clients = connections.getOrDefault(mix, setup.threads());
+        double unused = bench(mix, clients, 1);
+        double rate = bench(mix, clients, (int) Math.ceil(seconds));
         Setup.awaitQuietMachine();
         return new Turn(rate, Double.NaN, Double.NaN, Double.NaN);
     }
@@ -137,7 +141,9 @@ final class PostgresContender implements Contender {
                 : "1 + permute(random_zipfian(1, ROWS, " + Mix.ZIPF_EXPONENT + ") - 1, ROWS, 1)";
         String request = mix.isPayments()
                 ? "\\set b KEY\nselect pay(gen_random_uuid(), :a, :b);"
-                : mix.readPercent == 0 ? "\\set b KEY\nselect move_plain(:a, :b);" : """
+                : mix.readPercent == 0
+                        ? "\\set b KEY\nselect move_plain(:a, :b);"
+                        : """
                         \\if random(0, 99) < PERCENT
                         select * from plain where id = :a;
                         \\else
@@ -146,7 +152,14 @@ final class PostgresContender implements Contender {
         String script = ("\\set a KEY\n" + request + "\n").replace("KEY", key);
         Files.writeString(directory.resolve("request"), script.replace("ROWS", String.valueOf(setup.rows())));
         String output = call(
-                "pgbench", "-n", "-M", "prepared", "-c" + clients, "-j" + Math.min(2, clients), "-T" + seconds, "-frequest");
+                "pgbench",
+                "-n",
+                "-M",
+                "prepared",
+                "-c" + clients,
+                "-j" + Math.min(2, clients),
+                "-T" + seconds,
+                "-frequest");
         Matcher rate = RATE.matcher(output);
         if (!rate.find()) {
             throw new IOException("pgbench reports no rate: " + output);

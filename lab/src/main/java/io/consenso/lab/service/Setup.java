@@ -4,11 +4,19 @@ package io.consenso.lab.service;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** What all systems of a run share. */
 record Setup(int rows, int threads, int warmUpSeconds) {
@@ -25,6 +33,27 @@ record Setup(int rows, int threads, int warmUpSeconds) {
                 socket.close();
             }
         }
+    }
+
+    /** Reads these files below a directory. The system may have dropped them from its cache during the turns of others. */
+    static void fillPageCache(Path directory, Predicate<String> isWanted) throws IOException {
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                try (InputStream in =
+                        isWanted.test(file.toString()) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+                    in.transferTo(OutputStream.nullOutputStream());
+                } catch (IOException deleted) {
+                    // A compaction has replaced it.
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException deleted) {
+                return FileVisitResult.CONTINUE;
+            }
+        });
     }
 
     /** Waits up to 5 s for the compactions or checkpoints that a turn has left, so that they do not slow the next one. */

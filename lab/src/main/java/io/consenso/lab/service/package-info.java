@@ -1,6 +1,23 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Measures whole services with real processes: typed commands, and tables in RocksDB. */
+/**
+ * Measures whole services with real processes: typed commands, and tables in RocksDB.
+ *
+ * <p>{@code lab/bench service} starts all systems, loads the accounts and warms each system up. Then the systems take
+ * turns with each {@link io.consenso.lab.service.Mix}, so that a change in the speed of the machine affects all alike.
+ * Before a turn, a system reads its tables into the page cache, and runs for a second that does not count. After the
+ * turn, the benchmark waits for the compactions or checkpoints that it has left.
+ *
+ * <p>Consenso runs as three processes with default options. The request threads are in the process of the leader, as
+ * those of an application would be, and each waits for its reply. The CPU time is that of all three processes, without
+ * their compilers. A pause is the longest time between two commands on the apply lane of the leader. So it includes
+ * garbage collections and waits for the disk, and is an upper bound for the pauses that the state machine causes.
+ *
+ * <p>PostgreSQL runs as a primary and two standbys, one of which must flush each commit. pgbench makes one prepared
+ * call for each request over loopback. Each mix gets the number of connections that was fastest during the warm-up,
+ * from all threads down to an eighth of them. Its tables fit into its buffers, while those of Consenso do not fit
+ * into the default cache.
+ */
 @NullMarked
 package io.consenso.lab.service;
 
