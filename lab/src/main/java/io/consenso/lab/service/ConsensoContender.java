@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.Printout;
+import io.consenso.lab.measure.CompilerCurve;
 import io.consenso.lab.measure.CpuTime;
 import java.io.File;
 import java.io.IOException;
@@ -19,7 +21,7 @@ import java.util.Optional;
 
 /** Three processes of {@link ServiceNode}. The requests come from the threads of the leader. */
 final class ConsensoContender implements Contender {
-    private static final int WARM_UP_TURN_SECONDS = 2;
+    private static final int QUIET_COMPILER_SECONDS = 10;
 
     private final Setup setup;
     private final Protocol engine;
@@ -46,9 +48,23 @@ final class ConsensoContender implements Contender {
         for (boolean isIndexed : mixes.stream().map(Mix::isPayments).distinct().toList()) {
             ask(leader(), "open " + isIndexed);
         }
-        for (int turn = 0; turn * WARM_UP_TURN_SECONDS < setup.warmUpSeconds(); turn++) {
-            request(mixes.get(turn % mixes.size()), WARM_UP_TURN_SECONDS);
+        warmUp(mixes);
+    }
+
+    /** Runs the mixes in turn, a second each, until the compilers are quiet or the time is up. */
+    private void warmUp(List<Mix> mixes) throws Exception {
+        CpuTime cpu = cpuTime();
+        var compilers = new CompilerCurve();
+        int seconds = 0;
+        while (seconds < setup.warmUpSeconds() && !compilers.isQuietFor(QUIET_COMPILER_SECONDS)) {
+            request(mixes.get(seconds++ % mixes.size()), 1);
+            compilers.add(cpu.used().compilerNanos());
         }
+        Printout.print("%s has warmed up for %d s", directory.getFileName(), seconds);
+    }
+
+    private CpuTime cpuTime() throws IOException {
+        return new CpuTime(nodes.stream().map(Process::toHandle).toList());
     }
 
     private void start(String id, String peers) throws IOException {
@@ -77,12 +93,14 @@ final class ConsensoContender implements Contender {
     public Turn run(Mix mix, double seconds) throws Exception {
         Setup.fillPageCache(directory, name -> name.endsWith(".sst"));
         double[] unused = request(mix == Mix.SNAPSHOT_ZIPFIAN ? Mix.TRANSFERS_ZIPFIAN : mix, 1);
-        CpuTime cpu = new CpuTime(nodes.stream().map(Process::toHandle).toList());
+        CpuTime cpu = cpuTime();
         double[] answer = request(mix, seconds);
         Setup.awaitQuietMachine();
+        CpuTime.Used used = cpu.used();
         return new Turn(
                 answer[0] * 1e9 / answer[1],
-                (double) cpu.used().workNanos() / 1e3 / answer[0],
+                (double) used.workNanos() / 1e3 / answer[0],
+                100.0 * used.compilerNanos() / answer[1],
                 answer[2] / 1e3,
                 mix.readPercent == 0 ? answer[3] / 1e6 : Double.NaN);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 /** Three processes that store the accounts. */
 interface Contender extends AutoCloseable {
     /** The result of a turn. A value that the system does not report is NaN. */
-    record Turn(double perSecond, double cpuMicros, double p99Millis, double pauseMillis) {}
+    record Turn(double perSecond, double cpuMicros, double compilerPercent, double p99Millis, double pauseMillis) {}
 
     /** Starts the processes, opens the accounts that these mixes need, and warms up. */
     void prepare(List<Mix> mixes) throws Exception;

@@ -96,7 +96,7 @@ final class PostgresContender implements Contender {
         sql("alter system set synchronous_standby_names = 'ANY 1 (*)'");
         sql("select pg_reload_conf()");
         for (Mix mix : mixes) {
-            chooseConnections(mix, Math.max(1, setup.warmUpSeconds() / 30));
+            chooseConnections(mix, Math.max(1, setup.warmUpSeconds() / 60));
         }
         Printout.print(
                 "%s, with these connections: %s", call("postgres", "--version").strip(), connections);
@@ -132,7 +132,7 @@ final class PostgresContender implements Contender {
         double unused = bench(mix, clients, 1);
         double rate = bench(mix, clients, (int) Math.ceil(seconds));
         Setup.awaitQuietMachine();
-        return new Turn(rate, Double.NaN, Double.NaN, Double.NaN);
+        return new Turn(rate, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
     }
 
     private double bench(Mix mix, int clients, int seconds) throws IOException {

@@ -5,8 +5,8 @@ package io.consenso.lab.service;
 import static io.consenso.lab.Printout.print;
 import static io.consenso.lab.Printout.section;
 
-import io.consenso.examples.Protocol;
 import io.consenso.examples.DirectoryTree;
+import io.consenso.examples.Protocol;
 import io.consenso.lab.Table;
 import io.consenso.lab.service.Contender.Turn;
 import java.io.IOException;
@@ -54,8 +54,8 @@ public final class ServiceBenchmark implements Callable<Integer> {
     @Option(names = "--threads", description = "The request threads; 64 by default.")
     private int threads = 64;
 
-    @Option(names = "--warm-up", description = "The seconds of load before the first turn; 60 by default.")
-    private int warmUpSeconds = 60;
+    @Option(names = "--warm-up", description = "The most seconds of load before the first turn; 150 by default.")
+    private int warmUpSeconds = 150;
 
     @Option(names = "--seconds", description = "The length of a turn; 4 by default.")
     private int seconds = 4;
@@ -132,7 +132,8 @@ public final class ServiceBenchmark implements Callable<Integer> {
     }
 
     private void report() {
-        Table values = new Table(List.of("mix", "system", "per second", "CPU µs", "p99 ms", "longest pause ms"));
+        Table values = new Table(List.of(
+                "mix", "system", "per second", "CPU µs", "compilers, % of a core", "p99 ms", "longest pause ms"));
         Table ratios = new Table(List.of("mix", "system", "per second", "lowest and highest round", "CPU time"));
         results.forEach((cell, turns) -> {
             values.add(List.of(
@@ -140,6 +141,7 @@ public final class ServiceBenchmark implements Callable<Integer> {
                     cell.system(),
                     text("%,.0f", median(turns.stream().mapToDouble(Turn::perSecond))),
                     text("%.0f", median(turns.stream().mapToDouble(Turn::cpuMicros))),
+                    text("%.0f", median(turns.stream().mapToDouble(Turn::compilerPercent))),
                     text("%.0f", median(turns.stream().mapToDouble(Turn::p99Millis))),
                     text("%.0f", median(turns.stream().mapToDouble(Turn::pauseMillis)))));
             List<Turn> first = results.get(new Cell(systems.get(0), cell.mix()));

@@ -6,7 +6,8 @@
  * <p>{@code lab/bench service} starts all systems, loads the accounts and warms each system up. Then the systems take
  * turns with each {@link io.consenso.lab.service.Mix}, so that a change in the speed of the machine affects all alike.
  * Before a turn, a system reads its tables into the page cache, and runs for a second that does not count. After the
- * turn, the benchmark waits for the compactions or checkpoints that it has left.
+ * turn, the benchmark waits for the compactions or checkpoints that it has left. Some work still reaches into the next
+ * turns, so compare two builds only with mixes that both support.
  *
  * <p>Consenso runs as three processes with default options. The request threads are in the process of the leader, as
  * those of an application would be, and each waits for its reply. The CPU time is that of all three processes, without
