@@ -167,11 +167,11 @@ step soak kubernetes-partitions 600 $cluster lab/check kubernetes --example=part
 tool() {
   step soak "tools-$1" 300 "$2" verdict lab/bench "${@:3}"
 }
+tool figures         -    figures distance
 tool service         -    service --systems=consenso-raft,consenso-paxos --rows=1000 --warm-up=1 --seconds=1 --rounds=1
 tool throughput      -    throughput short systems=consenso-raft,limit-disk,limit-echo inflight=64 warmup=1 failovers=1 commands=1000
 tool groups          -    groups --engine=paxos --groups=4 --idle=8 --seconds=1
 tool old-groups      -    groups --systems=consenso-raft,consenso-raft@0.2 --groups=4 --seconds=1 --rounds=1
-tool bare            -    groups --systems=bare-raft,bare-paxos,consenso-paxos --loads=2x16,4x1 --seconds=1 --rounds=1
 tool remote          -    throughput short systems=consenso-paxos-plain,consenso-raft-remote,consenso-raft-remote@0.2 inflight=64 warmup=1
 tool large-state     -    large-state --mib=8 --seconds=1
 tool disk-state      -    disk-state --mib=40 --seconds=2
@@ -179,14 +179,10 @@ tool archive         weed archive --s3 --mib=8 --rounds=1 --seconds=1
 tool restore         -    restore --partitions=2
 tool many-machines   -    many-machines --machines=20 --mib=1
 tool many-partitions -    many-partitions --partitions=6 --mib=1
-tool scale           -    scale --nodes=10 --partitions=50
-tool scaled-writes   -    scale --throughput=3
-tool rocksdb         -    throughput short systems=consenso-raft-rocksdb inflight=64 warmup=1
 tool overload        -    overload --cases=apply,large
 tool distance        -    distance --mbit=100
 tool proxy           -    distance --mbit=100 --sockets --engine=raft
 tool standby         -    standby --rate=100 --seconds=1
 tool compare         -    compare --seeds=1 --seconds=1
 tool dependability   -    dependability --seeds=1 --hours=1
-tool etcd            etcd etcd --warm-up=1 --seconds=1 --rounds=1
 tool micro           -    micro -f 0 -wi 0 -i 1 -r 10ms -foe true -v SILENT

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** SOFAJRaft with its log in RocksDB. */
-public class SofaJRaftSystem implements BenchSystem {
+public final class SofaJRaftSystem implements BenchSystem {
     private static final byte[] NO_CONTEXT = {};
 
     private @Nullable Node node;
@@ -43,16 +43,12 @@ public class SofaJRaftSystem implements BenchSystem {
         }
         NodeOptions options = new NodeOptions();
         options.setInitialConf(members);
-        options.setFsm(stateMachine(group));
+        options.setFsm(new Counter(group.applied()));
         options.setLogUri(group.data().resolve("log").toString());
         options.setRaftMetaUri(group.data().resolve("meta").toString());
         options.setSnapshotUri(group.data().resolve("snapshot").toString());
         options.getRaftOptions().setSyncMeta(true);
         node = new RaftGroupService("bench", peer(group, group.self()), options).start();
-    }
-
-    StateMachineAdapter stateMachine(BenchGroup group) {
-        return new Counter(group.applied());
     }
 
     private static PeerId peer(BenchGroup group, int member) {

@@ -33,9 +33,6 @@ public final class Benchmark {
         this.plan = plan;
         out = Path.of(plan.text("out")).toAbsolutePath();
         builds = new Builds(plan.text("jars"), plan.text("peers"));
-        if (plan.texts("systems").stream().anyMatch(Systems::isBare)) {
-            throw new IllegalArgumentException("only lab/bench groups measures the bare driver");
-        }
         plan.texts("systems").forEach(builds::require);
         plan.texts("systems").forEach(system -> systems.put(system, ""));
     }

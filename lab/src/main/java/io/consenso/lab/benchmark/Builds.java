@@ -3,7 +3,6 @@
 package io.consenso.lab.benchmark;
 
 import io.consenso.examples.LocalProcess;
-import io.consenso.lab.bare.BareGroups;
 import io.consenso.lab.measure.CpuTime;
 import io.consenso.tests.processes.cluster.ProcessCluster;
 import java.io.File;
@@ -30,8 +29,7 @@ import java.util.stream.Stream;
  * API that 0.2 has.
  */
 final class Builds {
-    private static final List<String> PACKAGES = Stream.of(
-                    Builds.class, BareGroups.class, CpuTime.class, ProcessCluster.class)
+    private static final List<String> PACKAGES = Stream.of(Builds.class, CpuTime.class, ProcessCluster.class)
             .map(type -> type.getPackageName().replace('.', '/'))
             .toList();
 

@@ -115,12 +115,6 @@ final class GroupsComparison {
         for (String build : Systems.buildsOf(systems)) {
             add(table, "times " + build, system -> results.ratioToBuild(system, build, load, Report.RATE));
         }
-        if (systems.stream().anyMatch(Systems::isBare)) {
-            add(
-                    table,
-                    "cpu, times the bare driver",
-                    system -> results.ratioTo(system, Systems.bare(Systems.protocolOf(system)), load, GroupsLoad.CPU));
-        }
         if (systems.stream().anyMatch(Systems::isPeer)) {
             add(table, "times the other library", system -> results.ratioToBestPeer(system, load, Report.RATE, true));
         }

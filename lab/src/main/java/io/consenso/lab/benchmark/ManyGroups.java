@@ -5,7 +5,6 @@ package io.consenso.lab.benchmark;
 import static io.consenso.lab.Printout.print;
 
 import io.consenso.examples.Protocol;
-import io.consenso.lab.bare.BareGroups;
 import io.consenso.lab.benchmark.GroupsRun.Size;
 import io.consenso.lab.benchmark.GroupsSystem.Group;
 import io.consenso.lab.measure.CpuTime;
@@ -38,9 +37,6 @@ public final class ManyGroups implements Callable<Integer> {
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos.")
     private Protocol engine;
 
-    @Option(names = "--bare", description = "Measures the bare driver instead of the runtime.")
-    private boolean isBare;
-
     @Option(names = "--groups", defaultValue = "1000", description = "How many groups write; 1000 by default.")
     private int groups;
 
@@ -69,7 +65,7 @@ public final class ManyGroups implements Callable<Integer> {
             names = "--systems",
             split = ",",
             description = "Compares the groups that write in these systems, each in its own JVM: consenso-raft, "
-                    + "consenso-paxos, bare-raft, bare-paxos, sofa-jraft. consenso-raft@0.2 is that release.")
+                    + "consenso-paxos, sofa-jraft. consenso-raft@0.2 is that release.")
     private List<String> systems;
 
     @Option(
@@ -108,14 +104,13 @@ public final class ManyGroups implements Callable<Integer> {
                     spec.commandLine(), "the numbers of groups, writes, seconds and rounds must be positive");
         }
         inFlight = (int) writes;
-        if (systems == null ? loads != null : isBare) {
-            throw new ParameterException(
-                    spec.commandLine(), "--loads works only with --systems, and --bare only without");
+        if (systems == null && loads != null) {
+            throw new ParameterException(spec.commandLine(), "--loads works only with --systems");
         }
         if (systems != null) {
             return comparison().run() ? 0 : 1;
         }
-        try (GroupsSystem system = isBare ? new BareGroups(engine) : new ConsensoGroups(engine)) {
+        try (GroupsSystem system = new ConsensoGroups(engine)) {
             if (isActiveOnly) {
                 load(system, system.start(groups));
             } else {

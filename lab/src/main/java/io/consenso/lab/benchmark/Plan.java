@@ -21,13 +21,7 @@ final class Plan {
     /** Throws {@link IllegalArgumentException} if there is an unknown option. */
     Plan(List<String> arguments) {
         boolean brief = arguments.contains("short");
-        options.put(
-                "systems",
-                String.join(
-                        ",",
-                        Systems.names().stream()
-                                .filter(name -> !Systems.isOnDisk(name))
-                                .toList()));
+        options.put("systems", String.join(",", Systems.names()));
         options.put("rounds", brief ? "1" : "5");
         // Above 1, the systems of a round stay started, and repeat their measurements this often, one after the other.
         options.put("turns", "1");

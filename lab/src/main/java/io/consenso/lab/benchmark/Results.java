@@ -65,7 +65,7 @@ final class Results {
     }
 
     /** Like {@link #ratioToBestPeer}, but divides by the value of one other system. */
-    double ratioTo(String system, String other, Workload load, String metric) {
+    private double ratioTo(String system, String other, Workload load, String metric) {
         return ratioToBest(system, other::equals, load, metric, true);
     }
 

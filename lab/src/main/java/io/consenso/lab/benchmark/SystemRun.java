@@ -67,7 +67,7 @@ public final class SystemRun {
         SystemRun run = new SystemRun(args);
         System.out.println(SETTINGS + version(run.name) + run.system.settings());
         run.measureLoads();
-        if (run.plan.number("failovers") > 0 && !Systems.isLimit(run.name) && !Systems.isOnDisk(run.name)) {
+        if (run.plan.number("failovers") > 0 && !Systems.isLimit(run.name)) {
             run.measureFaults();
         }
         System.exit(0);

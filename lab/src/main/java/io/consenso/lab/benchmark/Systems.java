@@ -3,7 +3,6 @@
 package io.consenso.lab.benchmark;
 
 import io.consenso.examples.Protocol;
-import io.consenso.lab.bare.BareGroups;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -15,9 +14,7 @@ import java.util.Optional;
 final class Systems {
     private static final String PEERS = "io.consenso.peers.";
     private static final String CONSENSO = "consenso-";
-    private static final String BARE = "bare-";
-    private static final List<String> WITH_GROUPS =
-            List.of("consenso-raft", "consenso-paxos", "bare-raft", "bare-paxos", "sofa-jraft");
+    private static final List<String> WITH_GROUPS = List.of("consenso-raft", "consenso-paxos", "sofa-jraft");
     private static final Map<String, String> CLASSES = new LinkedHashMap<>();
 
     static {
@@ -33,9 +30,6 @@ final class Systems {
         CLASSES.put("sofa-jraft", PEERS + "SofaJRaftSystem");
         CLASSES.put("microraft", PEERS + "MicroRaftSystem");
         CLASSES.put("ratis", PEERS + "RatisSystem");
-        CLASSES.put("consenso-raft-rocksdb", ConsensoRocksSystem.class.getName());
-        CLASSES.put("consenso-paxos-rocksdb", ConsensoRocksSystem.class.getName());
-        CLASSES.put("sofa-jraft-rocksdb", PEERS + "SofaJRaftRocksSystem");
         CLASSES.put("limit-disk", DiskLimit.class.getName());
         CLASSES.put("limit-echo", EchoLimit.class.getName());
     }
@@ -46,23 +40,9 @@ final class Systems {
         return List.copyOf(CLASSES.keySet());
     }
 
-    /** Returns whether the state is in RocksDB. Such systems are compared only with each other, and without restarts. */
-    static boolean isOnDisk(String name) {
-        return withoutBuild(name).endsWith("-rocksdb");
-    }
-
     /** Returns whether this is another library, whose classes are in {@code lab/peers}. */
     static boolean isPeer(String name) {
-        return !isBare(name) && className(name).startsWith(PEERS);
-    }
-
-    /** Returns whether this is the bare driver, which only {@link #createGroups} knows. */
-    static boolean isBare(String name) {
-        return name.startsWith(BARE) && WITH_GROUPS.contains(name);
-    }
-
-    static String bare(Protocol protocol) {
-        return BARE + protocol.word();
+        return className(name).startsWith(PEERS);
     }
 
     /** Returns whether reads can be compared. Apache Ratis asks no follower if nothing was written since the last read. */
@@ -93,7 +73,7 @@ final class Systems {
         return withoutBuild(name) + "@" + build;
     }
 
-    /** Returns the engine of a system of Consenso or of the bare driver. */
+    /** Returns the engine of a system of Consenso. */
     static Protocol protocolOf(String name) {
         return withoutBuild(name).contains("-paxos") ? Protocol.PAXOS : Protocol.RAFT;
     }
@@ -107,9 +87,6 @@ final class Systems {
     }
 
     static GroupsSystem createGroups(String name) throws IOException, ReflectiveOperationException {
-        if (isBare(name)) {
-            return new BareGroups(protocolOf(name));
-        }
         return isPeer(name)
                 ? Class.forName(PEERS + "SofaJRaftGroups")
                         .asSubclass(GroupsSystem.class)

@@ -33,15 +33,7 @@ import picocli.CommandLine.Option;
                 "Measures restarts, snapshots, scans and disk space of one replica with a large state in RocksDB.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        subcommands = {
-            QueueCase.class,
-            DeletionCase.class,
-            ErasureCase.class,
-            FirstLoadCase.class,
-            TimersCase.class,
-            FeedCase.class,
-            QuietCase.class
-        })
+        subcommands = {ErasureCase.class, QuietCase.class})
 public final class DiskStateBenchmark implements Callable<Integer> {
     private static final int REPEATS = 5;
     private static final int IN_FLIGHT = 256;

@@ -4,8 +4,12 @@ package io.consenso.lab.diskstate;
 
 import static io.consenso.lab.Printout.print;
 
+import io.consenso.examples.DirectoryTree;
+import io.consenso.examples.LocalCluster;
 import io.consenso.lab.measure.RealLoad;
 import io.consenso.runtime.Replica;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +36,10 @@ final class ErasureCase implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        try (var members = new LocalMembers(benchmark.parent(), Rows::new)) {
-            Replica replica = members.startFirst();
-            var rows = replica.typed(Rows.SCHEMA);
+        Path directory = Files.createTempDirectory(benchmark.parent(), "consenso-disk-state");
+        try (var sole = new SoleReplica(directory, LocalCluster.freePorts(1).get(0))) {
+            Replica replica = sole.replica;
+            var rows = sole.rows;
             long rowCount = (long) mebibytes * Rows.PER_MIB;
             for (long filled = 0; filled < rowCount; filled += Rows.PER_MIB) {
                 rows.propose(Rows.generate(filled, Rows.PER_MIB)).get();
@@ -56,6 +61,8 @@ final class ErasureCase implements Callable<Integer> {
             }
             load.requireSuccess();
             return 0;
+        } finally {
+            DirectoryTree.delete(directory);
         }
     }
 }

@@ -8,11 +8,8 @@ import io.consenso.CommandContext;
 import io.consenso.Schema;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
-import io.consenso.storage.rocksdb.state.TableLoader;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,9 +19,6 @@ import java.util.random.RandomGenerator;
 final class Rows extends RocksStateMachine<Bytes, Long, Long, Bytes> {
     static final int ROW_BYTES = 1024;
     static final int PER_MIB = (1 << 20) / ROW_BYTES;
-
-    /** The command that deletes the table. */
-    static final Bytes DELETE_ALL = Bytes.EMPTY;
 
     static final Schema<Bytes, Long, Long, Bytes> SCHEMA =
             Schema.of(Codec.BYTES, Codec.LONG).withQueries(Codec.LONG);
@@ -53,10 +47,6 @@ final class Rows extends RocksStateMachine<Bytes, Long, Long, Bytes> {
 
     @Override
     protected Long apply(Bytes command, Tables tables, CommandContext<Bytes, Bytes> context) {
-        if (command.equals(DELETE_ALL)) {
-            tables.deleteRange(ROWS.all());
-            return 0L;
-        }
         long key = command.slice(0, Long.BYTES).toLong();
         Bytes rest = command.slice(Long.BYTES);
         if (rest.length() > Long.BYTES) {
@@ -67,18 +57,6 @@ final class Rows extends RocksStateMachine<Bytes, Long, Long, Bytes> {
             }
         }
         return key;
-    }
-
-    /** Reads a first load, which consists of the bytes of {@link #put}. */
-    @Override
-    protected void readSnapshot(InputStream in, TableLoader tables) throws IOException {
-        byte[] row = new byte[ROW_BYTES];
-        while (in.readNBytes(row, 0, ROW_BYTES) == ROW_BYTES) {
-            tables.put(
-                    ROWS,
-                    Bytes.wrap(row, 0, Long.BYTES).toLong(),
-                    Bytes.wrap(row).slice(Long.BYTES));
-        }
     }
 
     /** Returns the length of a value. Fails if there is none. */

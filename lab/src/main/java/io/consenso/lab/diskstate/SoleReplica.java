@@ -3,16 +3,24 @@
 package io.consenso.lab.diskstate;
 
 import io.consenso.Bytes;
+import io.consenso.PeerId;
 import io.consenso.TypedGroup;
 import io.consenso.examples.LocalProcess;
+import io.consenso.raft.Raft;
+import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Map;
 
 /** A group of one replica with {@link Rows}. */
 final class SoleReplica implements AutoCloseable {
-    private final SoleMember member;
+    private final Node node;
     final Replica replica;
     final TypedGroup<Bytes, Long, Long, Bytes> rows;
 
@@ -21,8 +29,14 @@ final class SoleReplica implements AutoCloseable {
     }
 
     SoleReplica(Path directory, int port, ReplicaOptions options) throws IOException {
-        member = SoleMember.start(directory, port, new Rows(), options);
-        replica = member.replica();
+        PeerId self = PeerId.of("a");
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        node = Node.start(NettyTransport.bind(self, Map.of(self, address)), RocksStorage.at(directory));
+        replica = node.replica("rows")
+                .engine(Raft.engine())
+                .stateMachine(new Rows())
+                .options(options)
+                .start();
         rows = replica.typed(Rows.SCHEMA);
     }
 
@@ -37,6 +51,6 @@ final class SoleReplica implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        member.close();
+        node.close();
     }
 }

@@ -5,9 +5,7 @@
  *
  * <p>{@code lab/bench disk-state} runs one replica of a {@code RocksStateMachine} with 256 MiB of heap and the default
  * options. Its values have 1 KiB, do not compress, and are overwritten at random as fast as possible. A restart lasts
- * until the process has answered a query and a command. In {@code lab/bench throughput} with the systems for RocksDB,
- * each request puts random bytes to one of a million keys. SOFAJRaft writes one batch for each call of its state
- * machine, also without a write-ahead log, and takes no snapshot.
+ * until the process has answered a query and a command.
  */
 @NullMarked
 package io.consenso.lab.diskstate;
