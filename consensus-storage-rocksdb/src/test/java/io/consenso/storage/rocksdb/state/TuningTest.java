@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.storage.rocksdb.NativeLibrary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -145,6 +146,21 @@ class TuningTest {
                 options -> options.useCappedPrefixExtractor(1).setMemTableConfig(new HashSkipListMemTableConfig())));
         assertWorks(table(
                 options -> options.useCappedPrefixExtractor(1).setMemTableConfig(new HashLinkedListMemTableConfig())));
+    }
+
+    /** A file with rising keys leaves level 0 without being opened again, so it would never release what it has pinned. */
+    @Test
+    void theCacheCanEvictTheFiltersAndIndexesOfNewFiles() throws IOException {
+        NativeLibrary.require(directory);
+        try (var cache = new LRUCache(8 << 20);
+                var builds = new Builds(directory)) {
+            ScriptedMachine machine = builds.open(table(options -> options.setTableFormatConfig(
+                    ((BlockBasedTableConfig) options.tableFormatConfig()).setBlockCache(cache))));
+            machine.run(tables -> IntStream.range(0, 20_000).forEach(i -> tables.put(A, "k" + i, "v")));
+            builds.capture(machine);
+
+            assertThat(cache.getPinnedUsage()).isLessThan(4 << 10);
+        }
     }
 
     /** Returns a machine with 100 rows in a file. */
