@@ -79,8 +79,6 @@ final class NativeSettings implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinTopLevelIndexAndFilter(true)
-                // A read of a cold row asks the filter of every file in level 0.
-                .setPinL0FilterAndIndexBlocksInCache(true)
                 .setBlockSize(blockBytes(family));
     }
 
