@@ -4,12 +4,15 @@ package io.consenso.storage.rocksdb.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.Codec;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,5 +44,30 @@ class ReadBeforeWriteTest {
                         .isEqualTo(tables.get(ROWS, "row").stream().toList()));
             }
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aCommandDoesNotKeepTheLargeRowsThatItHasRead(@TempDir Path directory) throws IOException {
+        Table<Integer, Bytes> files = Table.of("files", Integer.class, Codec.BYTES);
+        try (var builds = new Builds(directory)) {
+            ScriptedMachine machine = builds.open(
+                    Builds.machine(List.of(files), List.of(files.index("length", int.class, Bytes::length))));
+            for (int key : List.of(0, 1, 2, 3, 4, 5, 6, 7)) {
+                machine.run(tables -> tables.put(files, key, Bytes.wrap(new byte[8 << 20])));
+            }
+            machine.run(tables -> {
+                long before = usedHeapBytes();
+                for (int key = 0; key < 8; key++) {
+                    assertThat(tables.get(files, key)).isPresent();
+                }
+                assertThat(usedHeapBytes() - before).isLessThan(32 << 20);
+            });
+        }
+    }
+
+    private static long usedHeapBytes() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 }
