@@ -35,6 +35,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     private static final long SMALL_RANGE_BYTES_MAX = 1 << 20;
 
     private static final int READS_KEPT = 8;
+    private static final int KEPT_VALUE_BYTES_MAX = 64 << 10;
 
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
 
@@ -47,7 +48,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     private final int version;
     private final @Nullable Effects digest;
 
-    /** The last rows of indexed tables that this command has read and not changed since. A put needs them again. */
+    /** The last small rows of indexed tables that this command has read and not changed since. A put needs them. */
     private final List<Read> reads = new ArrayList<>();
 
     private record Read(String family, Row row) {
@@ -76,7 +77,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         String family = database.familyOf(table.name());
         byte[] storedKey = table.storedKey(key, this);
         byte[] value = batch.get(family, storedKey);
-        if (!indexes.of(family).isEmpty()) {
+        if (!indexes.of(family).isEmpty() && (value == null || value.length <= KEPT_VALUE_BYTES_MAX)) {
             reads.removeIf(read -> read.isOf(family, storedKey));
             if (reads.size() == READS_KEPT) {
                 reads.remove(0);
