@@ -217,7 +217,10 @@ final class NativeSettings implements AutoCloseable {
 
     /** A read of one row must unpack its whole block if that is not cached. The rows of timers are the smallest. */
     private static long blockBytes(String family) {
-        return family.equals(ColumnFamilies.TIMER_NAMES) ? 2 << 10 : ColumnFamilies.isTable(family) ? 4 << 10 : 8 << 10;
+        if (family.equals(ColumnFamilies.TIMER_NAMES)) {
+            return 2 << 10;
+        }
+        return ColumnFamilies.isTable(ColumnFamilies.tableOf(family)) ? 4 << 10 : 8 << 10;
     }
 
     /** Rows arrive sorted, so the memtable should search from the previous one. This option has no setter. */
