@@ -26,7 +26,8 @@ final class PostgresContender implements Contender {
             listen_addresses = '127.0.0.1'
             unix_socket_directories = ''
             max_connections = 300
-            shared_buffers = 512MB
+            shared_buffers = 1GB
+            checkpoint_timeout = 1h
             max_wal_size = 4GB
             """;
 
@@ -106,7 +107,7 @@ final class PostgresContender implements Contender {
     private void chooseConnections(Mix mix, int seconds) throws Exception {
         double unused = bench(mix, setup.threads(), 2 * seconds);
         double best = 0;
-        for (int count = setup.threads(); count >= Math.max(1, setup.threads() / 8); count /= 2) {
+        for (int count = setup.threads(); count >= Math.max(1, setup.threads() / 16); count /= 2) {
             double rate = bench(mix, count, seconds);
             if (rate > best) {
                 best = rate;

@@ -16,7 +16,7 @@
  *
  * <p>PostgreSQL runs as a primary and two standbys, one of which must flush each commit. pgbench makes one prepared
  * call for each request over loopback. Each mix gets the number of connections that was fastest during the warm-up,
- * from all threads down to an eighth of them. Its tables fit into its buffers, while those of Consenso do not fit
+ * from all threads down to a sixteenth of them. Its tables fit into its buffers, while those of Consenso do not fit
  * into the default cache.
  */
 @NullMarked
