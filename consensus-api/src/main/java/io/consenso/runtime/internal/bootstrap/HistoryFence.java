@@ -32,8 +32,9 @@ import java.util.stream.Stream;
  * also record it in the archive. Only a learner can take over while the voters have a majority. So a leader asks each learner
  * that it has not heard since their connection began, even if the group sleeps. So does a member that knows no leader.
  *
- * <p>After its start, a member is ready and serves only when the learners and the archive have answered, or when it has known a leader
- * for three seconds. If it waited longer, the loss of the second site would stop the first.
+ * <p>After its start, a member is ready and serves only when the learners and the archive have answered, or when it has
+ * known a leader for three seconds. If it waited longer, the loss of the second site would stop the first. Stand-bys
+ * need the autopilot, so a member without one asks its learners, but does not wait for them.
  */
 public final class HistoryFence extends LoopTask {
     /** How often a replica asks whether its history has ended. */
@@ -83,6 +84,11 @@ public final class HistoryFence extends LoopTask {
                         .toList();
     }
 
+    private boolean awaitsLearners() {
+        boolean hasAutopilot = loop.setup().mayFound();
+        return hasAutopilot && !unheardLearners().isEmpty();
+    }
+
     private boolean asks() {
         boolean follows = !loop.isLeader() && loop.progress().leader().isPresent();
         return (isHolding || !follows) && !unheardLearners().isEmpty();
@@ -115,8 +121,7 @@ public final class HistoryFence extends LoopTask {
 
     @Override
     protected void beforeProposals(long nowNanos) {
-        boolean waits =
-                nowNanos < servesAtNanos && (awaitsArchive || !unheardLearners().isEmpty());
+        boolean waits = nowNanos < servesAtNanos && (awaitsArchive || awaitsLearners());
         if (waits != isHolding) {
             isHolding = waits;
             holds.forEach(hold -> hold.set(waits));

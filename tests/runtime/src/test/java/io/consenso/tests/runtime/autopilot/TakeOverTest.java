@@ -149,6 +149,23 @@ class TakeOverTest extends SitesTest {
     }
 
     @Test
+    void aGroupWithoutAnAutopilotDoesNotWaitForALearner() {
+        List<PeerId> voters = List.of(n(1), n(2), n(3));
+        options.requestTimeout(Duration.ofSeconds(1));
+        prepare(4, 1);
+        cluster.voters(peer -> voters).joining(List.of(n(4))).start();
+        run(5_000);
+        cluster.await(cluster.changeMembership(leader(), members -> members.withLearner(n(4), "")), SOON);
+        propose(n(1), "first");
+        cluster.peers().forEach(cluster::crash);
+        voters.forEach(cluster::restart);
+
+        propose(leader(), "second");
+        run(500);
+        assertThat(voters).allMatch(peer -> replica(peer).health().isReady());
+    }
+
+    @Test
     void aRecoveryThatIsNoTakeOverStopsNobody() {
         options.archive(new MemoryArchiveStore());
         formSites();
@@ -179,7 +196,8 @@ class TakeOverTest extends SitesTest {
     void theAdviceCoversACommandInWhosePlaceTheStandbyHasAnEntryOfADeposedLeader() {
         formSites();
         PeerId deposed = leader();
-        PeerId other = FIRST.stream().filter(peer -> !peer.equals(deposed)).findFirst().orElseThrow();
+        PeerId other =
+                FIRST.stream().filter(peer -> !peer.equals(deposed)).findFirst().orElseThrow();
         propose(deposed, "opens a session");
         simulation.network().partition(List.of(deposed, n(4), n(5), n(6)));
         for (int i = 0; i < 10; i++) {

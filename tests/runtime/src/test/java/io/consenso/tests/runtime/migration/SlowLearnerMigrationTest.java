@@ -100,7 +100,7 @@ class SlowLearnerMigrationTest extends ClusterTest<HeapJobs> {
         version = 2;
         others(LEARNER).forEach(peer -> node(peer).kill());
         others(LEARNER).forEach(cluster::restart);
-        // In its first three seconds, a voter waits for absent learners, because they may have taken over.
+        // The learner returns only when the voters serve again.
         run(3_000);
         node(LEARNER).kill();
         cluster.restart(LEARNER);
