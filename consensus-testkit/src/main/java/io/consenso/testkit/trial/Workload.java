@@ -39,7 +39,7 @@ public interface Workload {
      * @param clients returns a new client for a number, in each run and group. Clients must share no mutable state, or
      *     a seed does not repeat its run
      */
-    static Workload perClient(IntFunction<? extends Client> clients) {
+    static Workload perClient(IntFunction<? extends SimulatedClient> clients) {
         return new Requests.PerClient(clients);
     }
 
@@ -54,7 +54,7 @@ public interface Workload {
     }
 
     /** A simulated client that learns the outcomes of its requests. An exception from a method fails the run. */
-    interface Client {
+    interface SimulatedClient {
         /**
          * Returns the next request. Earlier ones may still be open. The trial may discard the request without an outcome,
          * for example if it needs a query.

@@ -31,10 +31,10 @@ public final class Requests {
     private final Function<RandomGenerator, Workload> workloads;
     private final Predicate<Request> isRetried;
     private final RandomGenerator pauses;
-    private final Map<Map.Entry<PerClient, Integer>, Workload.Client> clients = new HashMap<>();
+    private final Map<Map.Entry<PerClient, Integer>, Workload.SimulatedClient> clients = new HashMap<>();
 
     /** The result of {@link Workload#perClient}. It has no state, because runs and groups share it. */
-    public record PerClient(IntFunction<? extends Workload.Client> clients) implements Workload {
+    public record PerClient(IntFunction<? extends Workload.SimulatedClient> clients) implements Workload {
         @Override
         public Request next(RandomGenerator random, int client) {
             throw new IllegalStateException("pass the result of Workload.perClient to the trial without wrapping it");
@@ -54,7 +54,7 @@ public final class Requests {
     public Drawn next(RandomGenerator random, int number) {
         Workload workload = workloads.apply(random);
         if (workload instanceof PerClient each) {
-            Workload.Client client = clients.computeIfAbsent(
+            Workload.SimulatedClient client = clients.computeIfAbsent(
                     Map.entry(each, number), first -> each.clients().apply(number));
             return new Drawn(client.next(random), client);
         }
@@ -64,11 +64,11 @@ public final class Requests {
     /** A request through all its attempts, which follow one another. */
     public final class Drawn {
         private final Request request;
-        private final Workload.@Nullable Client client;
+        private final Workload.@Nullable SimulatedClient client;
         private final boolean mayRetry;
         private final List<Long> attempts = new ArrayList<>();
 
-        private Drawn(Request request, Workload.@Nullable Client client) {
+        private Drawn(Request request, Workload.@Nullable SimulatedClient client) {
             this.request = request;
             this.client = client;
             mayRetry = !request.isQuery() && isRetried.test(request);
@@ -120,7 +120,7 @@ public final class Requests {
         }
 
         /** Uses an event of its own, because a future would swallow an exception of the client. */
-        private void tell(Consumer<Workload.Client> outcome) {
+        private void tell(Consumer<Workload.SimulatedClient> outcome) {
             if (client != null) {
                 simulation.after(Duration.ZERO, () -> outcome.accept(client));
             }

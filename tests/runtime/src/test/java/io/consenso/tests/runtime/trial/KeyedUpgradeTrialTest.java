@@ -70,7 +70,7 @@ class KeyedUpgradeTrialTest {
     }
 
     private static Workload payments(String prefix) {
-        return Workload.perClient(number -> new Workload.Client() {
+        return Workload.perClient(number -> new Workload.SimulatedClient() {
             @Override
             public Request next(RandomGenerator random) {
                 String key = prefix + random.nextLong();

@@ -120,7 +120,7 @@ class RetryTrialTest {
     }
 
     /** Captures the holds that it has made. About half of its holds are declined. */
-    private final class Shop implements Workload.Client {
+    private final class Shop implements Workload.SimulatedClient {
         private final List<Long> holds = new ArrayList<>();
 
         @Override
@@ -251,7 +251,7 @@ class RetryTrialTest {
         // A command that is always rejected needs no key.
         Request rejected = Request.command("other", RegisterMachine.fail("other"));
         Trial<RegisterMachine> trial = Trial.of(Raft.engine(), RegisterMachine::new)
-                .workload(Workload.perClient(number -> new Workload.Client() {
+                .workload(Workload.perClient(number -> new Workload.SimulatedClient() {
                     private int replies;
 
                     @Override
@@ -275,7 +275,7 @@ class RetryTrialTest {
     @Test
     void anExceptionOfAClientFailsTheRun() {
         Trial<RegisterMachine> trial = Trial.of(Raft.engine(), RegisterMachine::new)
-                .workload(Workload.perClient(number -> new Workload.Client() {
+                .workload(Workload.perClient(number -> new Workload.SimulatedClient() {
                     @Override
                     public Request next(RandomGenerator random) {
                         return Request.command("", RegisterMachine.add("sum", 1));
