@@ -24,9 +24,14 @@ public interface StateDisk {
         }
     }
 
-    /** Returns how many more bytes fetched files may take, without the space that the log needs. By default, any number. */
+    /** Returns how many more bytes files may take, without what the log and compactions need. By default, any number. */
     default long availableBytes() {
         return Long.MAX_VALUE;
+    }
+
+    /** Returns how many more bytes fetched files may take. Compactions can wait for a fetch, so this may be more. */
+    default long availableBytesForFetch() {
+        return availableBytes();
     }
 
     /**

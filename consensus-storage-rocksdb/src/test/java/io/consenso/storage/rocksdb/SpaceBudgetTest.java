@@ -17,6 +17,7 @@ import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.log.file.Blocks;
 import io.consenso.storage.rocksdb.internal.log.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.log.space.StateVolume;
 import io.consenso.storage.rocksdb.internal.log.space.Volume;
 import io.consenso.storage.rocksdb.internal.log.table.RocksLog;
 import java.io.File;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -156,6 +158,19 @@ final class SpaceBudgetTest {
                 .isTrue();
         budget.claim(0);
         assertThat(budget.isEnough()).isTrue();
+    }
+
+    @Test
+    void aFetchMayUseTheRoomForCompactions() {
+        SpaceBudget budget = new SpaceBudget(
+                "a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksStorage.spaceLimits(RocksOptions.defaults()));
+        var disk = new StateVolume(budget, Duration.ZERO);
+        long available = disk.availableBytes();
+
+        budget.claim(200 * MIB);
+
+        assertThat(disk.availableBytes()).isEqualTo(available - 200 * MIB);
+        assertThat(disk.availableBytesForFetch()).isEqualTo(available);
     }
 
     @Test

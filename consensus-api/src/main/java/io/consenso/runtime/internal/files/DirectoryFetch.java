@@ -201,7 +201,7 @@ public final class DirectoryFetch implements Writing {
     }
 
     private void requireSpace(long bytes) throws IOException {
-        long available = files.disk().availableBytes();
+        long available = files.disk().availableBytesForFetch();
         if (bytes > 0 && bytes > available) {
             throw new IOException("not enough disk space for the snapshot in " + directory + ": it needs " + bytes
                     + " more bytes, and " + Math.max(0, available) + " are available");

@@ -130,9 +130,14 @@ public final class SpaceBudget implements SharedVolume {
         return volume.freeBytes().getAsLong();
     }
 
-    /** Returns what the files of states may take. A release counts, because a fetch can bring the smaller state. */
+    /** Returns what the files of states may take. */
     long availableBytes() {
-        return unclaimedBytes() - forSnapshots().bytes() + releasedBytes;
+        return availableBytesForFetch() - stateClaimBytes;
+    }
+
+    /** The claim counts, because a fetch replaces a state. So does a release, because the new state can be smaller. */
+    long availableBytesForFetch() {
+        return freeBytes() - forSnapshots().bytes() + releasedBytes;
     }
 
     private long unclaimedBytes() {

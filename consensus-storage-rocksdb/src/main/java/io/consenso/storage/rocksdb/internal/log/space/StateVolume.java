@@ -40,4 +40,9 @@ public record StateVolume(SpaceBudget budget, Duration checkInterval) implements
     public long availableBytes() {
         return budget.availableBytes();
     }
+
+    @Override
+    public long availableBytesForFetch() {
+        return budget.availableBytesForFetch();
+    }
 }
