@@ -10,7 +10,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Prints tables of quorums, availability and repair times. docs/reference/performance.md quotes some of them. */
+/** Prints tables of quorums, availability and repair times. */
 @NullUnmarked // picocli fills the fields
 @Command(
         name = "dependability",

@@ -14,7 +14,8 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -60,7 +61,7 @@ final class PostgresContender implements Contender {
     private final Path directory;
     private final Path programs;
     private final List<Integer> ports = Setup.freePorts();
-    private final List<String> started = new CopyOnWriteArrayList<>();
+    private final Queue<String> started = new ConcurrentLinkedQueue<>();
     private final Map<Mix, Integer> connections = new EnumMap<>(Mix.class);
 
     PostgresContender(Setup setup, Path directory) throws IOException {
@@ -197,13 +198,11 @@ final class PostgresContender implements Contender {
 
     @Override
     public void close() {
-        for (String node : started) {
+        for (String node; (node = started.poll()) != null; ) {
             try {
-                if (started.remove(node)) {
-                    call("pg_ctl", "-D", node, "-m", "immediate", "stop");
-                }
+                call("pg_ctl", "-D", node, "-m", "immediate", "stop");
             } catch (IOException e) {
-                Printout.print("%s", e.getMessage());
+                Printout.print("%s", e);
             }
         }
     }
