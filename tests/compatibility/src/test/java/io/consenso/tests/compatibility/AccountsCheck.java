@@ -23,8 +23,8 @@ final class AccountsCheck {
             Waiting.get(replica.checkpoint());
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            // The group is still at version 1, so the state machine without keys can take over again.
-            nodes.start(group -> new Ledger());
+            // Unless the sample has keys, the state machine without them can take over again.
+            nodes.start(group -> expected.find("keyed").isPresent() ? new KeyedLedger() : new Ledger());
             Replica replica = nodes.replica("a", expected.text("groups"));
             checkStatements(replica, expected);
             assertThat(statement(replica, "today").cents()).isEqualTo(1);

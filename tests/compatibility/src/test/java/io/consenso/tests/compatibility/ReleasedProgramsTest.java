@@ -135,6 +135,23 @@ class ReleasedProgramsTest {
                 """);
     }
 
+    @Test
+    void theProgramsWithKeysStandbysAndErasureCompileAndRun() throws IOException, InterruptedException {
+        assertPrints(Releases.NEXT, """
+                declined: DECLINED, left: 70, again: 70, still: DECLINED, another: IDEMPOTENCY_KEY_REUSED
+                the payments passed their trial
+                order: 7-first, again: 7-first, paid for saw
+                voters: [d, e, f], stand-bys: [a, b, c]
+                voters: [a, b, c], stand-bys: [d, e, f]
+                take-over: [0, 0, 0]
+                voters: [d, e, f], stand-bys: []
+                the retry in the second site leaves 100
+                the old site stops: true
+                erase-deleted: 0, in the files: true, then false
+                eraseDeleted, in the files: true, then false
+                """);
+    }
+
     private void assertPrints(String release, String expected) throws IOException, InterruptedException {
         compile(release, writeSources(programs(release)));
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.compatibility;
 
+import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.autopilot.Autopilot;
@@ -21,6 +22,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -44,6 +46,8 @@ final class SampleNodes implements AutoCloseable {
     private final Map<String, Partitions> partitions = new HashMap<>();
     private final ReplicaOptions.Builder options = ReplicaOptions.builder();
     private List<String> founders;
+    private List<String> joined;
+    private Optional<String> wanted;
     private int version = VERSION;
 
     /** The founders without which the group was formed, while they stay away. */
@@ -53,11 +57,20 @@ final class SampleNodes implements AutoCloseable {
         this.sample = sample;
         this.expected = expected;
         founders = expected.words("founders");
+        joined = expected.words("joined");
+        wanted = expected.find("wanted");
     }
 
     /** Makes this node the only voter, as after a restore. */
     void keepOnly(String id) {
         founders = List.of(id);
+        joined = List.of();
+        wanted = Optional.empty();
+    }
+
+    /** Gives another list of wanted members to the nodes that start from now on. */
+    void want(String list) {
+        wanted = Optional.of(list);
     }
 
     void archiveTo(String location) {
@@ -106,6 +119,13 @@ final class SampleNodes implements AutoCloseable {
         }
     }
 
+    /** Starts the replica of one node, which need not be a member. */
+    Replica startOne(String id, String group, ReplicatedState state) throws IOException {
+        network.connect();
+        start(open(id), group, state);
+        return replica(id, group);
+    }
+
     /** Starts the partitions on all members, and returns them by node. */
     Map<String, Partitions> startPartitions(Partitions.StateMachineFactory newState) throws IOException {
         network.connect();
@@ -117,15 +137,14 @@ final class SampleNodes implements AutoCloseable {
                             .engine(expected.protocol().engine(Protocol.ELECTION_TIMEOUT))
                             .options(options())
                             .stateMachine(newState)
-                            .start(open(id), WantedMembers.of(expected.text("wanted"))));
+                            .start(open(id), WantedMembers.of(wanted.orElseThrow())));
         }
         return Map.copyOf(partitions);
     }
 
     /** Starts a node without replicas. */
     Node open(String id) throws IOException {
-        boolean knowsOnlyItself =
-                expected.words("joined").contains(id) || expected.find("wanted").isPresent();
+        boolean knowsOnlyItself = joined.contains(id) || wanted.isPresent();
         Set<PeerId> peers = peers(knowsOnlyItself ? List.of(id) : founders);
         Storage storage = StorageCheck.open(sample, expected, id);
         storages.put(id, storage);
@@ -134,10 +153,10 @@ final class SampleNodes implements AutoCloseable {
     }
 
     private String address(String id) {
-        return expected.find("wanted").stream()
-                .flatMap(wanted -> Stream.of(wanted.split(",", -1)))
+        return wanted.stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
                 .filter(member -> member.startsWith(id + "="))
-                .map(member -> member.substring(id.length() + 1))
+                .map(member -> Addresses.withoutRole(member.substring(id.length() + 1)))
                 .findFirst()
                 .or(() -> expected.find("address/" + id))
                 .orElse(id);
@@ -163,15 +182,15 @@ final class SampleNodes implements AutoCloseable {
     }
 
     private Replica start(String id, Replica.Builder builder) throws IOException {
-        if (expected.find("wanted").isPresent()) {
-            Autopilot autopilot = Autopilot.start(builder, WantedMembers.of(expected.text("wanted")));
+        if (wanted.isPresent()) {
+            Autopilot autopilot = Autopilot.start(builder, WantedMembers.of(wanted.orElseThrow()));
             autopilots.add(autopilot);
             return autopilot.replica();
         }
         if (!expected.words("formed without").contains(id)) {
             builder.formWithout(peers(expected.words("formed without")));
         }
-        return (expected.words("joined").contains(id) ? builder.join() : builder).start();
+        return (joined.contains(id) ? builder.join() : builder).start();
     }
 
     private static Set<PeerId> peers(List<String> ids) {
@@ -184,7 +203,7 @@ final class SampleNodes implements AutoCloseable {
     }
 
     List<String> members() {
-        return Stream.concat(founders.stream(), expected.words("joined").stream())
+        return Stream.concat(founders.stream(), joined.stream())
                 .filter(id -> !expected.words("left").contains(id) && !absent.contains(id))
                 .toList();
     }

@@ -44,7 +44,8 @@ class StoredDataTest {
         List<Sample> samples = Sample.all();
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
-                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, "0.5", 68L, "0.6", 68L));
+                .isEqualTo(Map.of(
+                        "0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, "0.5", 68L, "0.6", 68L, Releases.NEXT, 12L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
@@ -112,6 +113,17 @@ class StoredDataTest {
             case "histories" -> {
                 new LedgerCheck(unpacked, expected).checkDirectories();
                 new HistoriesCheck(unpack(sample), expected).check();
+            }
+            case "keys" -> new PaymentsCheck(unpacked, expected).checkKeys();
+            case "erased" -> new PaymentsCheck(unpacked, expected).checkErasure();
+            case "standbys" -> {
+                new LedgerCheck(unpacked, expected).checkDirectories();
+                StandbysCheck.check(unpack(sample), expected);
+            }
+            case "takeover" -> {
+                new LedgerCheck(unpacked, expected).checkDirectories();
+                new HistoriesCheck(unpack(sample), expected).check();
+                new TakeOverCheck(unpack(sample), expected).check();
             }
             case "etcd" -> {
                 StorageCheck.checkAll(unpacked, expected);
