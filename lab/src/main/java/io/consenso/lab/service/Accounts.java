@@ -49,7 +49,8 @@ final class Accounts extends RocksStateMachine<Accounts.Change, Accounts.Get, Ac
             .withQueries(Jackson2Codec.of(Get.class))
             .withEvents(Jackson2Codec.of(Moved.class));
 
-    private static final Table<String, Account> PLAIN = Table.of("plain", String.class, Jackson2Codec.of(Account.class));
+    private static final Table<String, Account> PLAIN =
+            Table.of("plain", String.class, Jackson2Codec.of(Account.class));
     private static final Table<String, Account> INDEXED =
             Table.of("indexed", String.class, Jackson2Codec.of(Account.class));
     private static final TableIndex<Long, String, Account> BY_BALANCE =

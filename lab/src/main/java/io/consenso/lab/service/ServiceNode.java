@@ -31,7 +31,8 @@ public final class ServiceNode {
     private final RequestThreads threads;
     private final int rows;
 
-    private ServiceNode(String id, String peers, Path data, Protocol engine, int rows, int threadCount) throws Exception {
+    private ServiceNode(String id, String peers, Path data, Protocol engine, int rows, int threadCount)
+            throws Exception {
         this.rows = rows;
         replica = Node.start(NettyTransport.bind(PeerId.of(id), peers), RocksStorage.at(data))
                 .replica("accounts")
@@ -85,8 +86,7 @@ public final class ServiceNode {
         CompletableFuture<?> snapshot = CompletableFuture.completedFuture(true);
         if (mix == Mix.SNAPSHOT_ZIPFIAN) {
             snapshot = snapshot.thenComposeAsync(
-                    ready -> replica.checkpoint(),
-                    CompletableFuture.delayedExecutor(nanos / 2, TimeUnit.NANOSECONDS));
+                    ready -> replica.checkpoint(), CompletableFuture.delayedExecutor(nanos / 2, TimeUnit.NANOSECONDS));
         }
         accounts.takeLongestPauseNanos();
         long began = System.nanoTime();

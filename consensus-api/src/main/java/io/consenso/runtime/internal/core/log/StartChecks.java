@@ -27,11 +27,13 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
     /** Returns why a replica does not serve after a take-over, and what the operator can do. */
     public static String endedHistory(PeerId self, Continuation takeOver) {
         long last = takeOver.getLastIndex();
-        String overlap = takeOver.getUncertainEntries() == 0 ? "" : ", of which it usually has those up to entry " + last;
+        String overlap =
+                takeOver.getUncertainEntries() == 0 ? "" : ", of which it usually has those up to entry " + last;
         return "a take-over has ended the history of " + self + ": the group was "
                 + ForeignText.line(GroupSetup.describe(takeOver)) + ". This replica keeps its data, but serves no more."
                 + " To list the commands that the group may lack, run consenso log --data DIR --since "
-                + (last - takeOver.getUncertainEntries() + 1) + overlap + ". To make it a stand-by, move the data aside with consenso remove-group";
+                + (last - takeOver.getUncertainEntries() + 1) + overlap
+                + ". To make it a stand-by, move the data aside with consenso remove-group";
     }
 
     /**
