@@ -51,10 +51,6 @@ class ConsensoSystem implements BenchSystem {
         return ReplicaOptions.defaults();
     }
 
-    StateMachine stateMachine(BenchGroup group) {
-        return new Counter(group.applied());
-    }
-
     @Override
     public void start(BenchGroup group) throws Exception {
         Map<PeerId, InetSocketAddress> peers = new LinkedHashMap<>();
@@ -72,7 +68,7 @@ class ConsensoSystem implements BenchSystem {
         replica = node.replica(GROUP)
                 .options(options())
                 .engine(Systems.protocolOf(group.system()).engine(Protocol.ELECTION_TIMEOUT))
-                .stateMachine(stateMachine(group))
+                .stateMachine(new Counter(group.applied()))
                 .start();
     }
 
@@ -104,7 +100,7 @@ class ConsensoSystem implements BenchSystem {
     }
 
     /** Submits the requests of one read together, on the threads of the transport. */
-    static class Tuned extends ConsensoSystem {
+    static final class Tuned extends ConsensoSystem {
         @Override
         public String settings() {
             return "defaults, with Replica.batch and NettyTransport.newServer";
