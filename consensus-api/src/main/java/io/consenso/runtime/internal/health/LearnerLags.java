@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.health;
 
+import io.consenso.LearnerLag;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.core.loop.EnvelopeFields;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.remote;
 
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.LearnerLag;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
@@ -12,7 +13,6 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.MembershipCodec;
-import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.core.request.Read;
 import io.consenso.runtime.internal.core.request.Reads;
 import io.consenso.runtime.internal.feed.Place;

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.replica;
 
+import io.consenso.LearnerLag;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.flow.Capacity;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.internal.metrics.SampledLatency;
-import io.consenso.runtime.LearnerLag;
 import io.consenso.runtime.internal.core.request.RequestCounts;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.spi.SnapshotStore;

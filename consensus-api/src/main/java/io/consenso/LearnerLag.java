@@ -1,8 +1,7 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime;
+package io.consenso;
 
-import io.consenso.PeerId;
 import java.time.Duration;
 
 /**
