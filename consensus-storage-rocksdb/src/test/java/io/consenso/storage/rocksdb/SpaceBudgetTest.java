@@ -167,7 +167,7 @@ final class SpaceBudgetTest {
         var disk = new StateVolume(budget, Duration.ZERO);
         long available = disk.availableBytes();
 
-        budget.claim(200 * MIB);
+        budget.claimForStates(200 * MIB);
 
         assertThat(disk.availableBytes()).isEqualTo(available - 200 * MIB);
         assertThat(disk.availableBytesForFetch()).isEqualTo(available);
