@@ -34,9 +34,6 @@ final class CommandTables implements Tables, Indexes.Rows {
     private static final int SMALL_RANGE_ROWS_MAX = 1_000;
     private static final long SMALL_RANGE_BYTES_MAX = 1 << 20;
 
-    private static final int READS_KEPT = 8;
-    private static final int KEPT_VALUE_BYTES_MAX = 64 << 10;
-
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
 
     /** Names of tables and indexes. Static, so that the partitions of a node do not repeat a warning. */
@@ -47,15 +44,7 @@ final class CommandTables implements Tables, Indexes.Rows {
     private final Indexes indexes;
     private final int version;
     private final @Nullable Effects digest;
-
-    /** The last small rows of indexed tables that this command has read and not changed since. A put needs them. */
-    private final List<Read> reads = new ArrayList<>();
-
-    private record Read(String family, Row row) {
-        boolean isOf(String table, byte[] key) {
-            return Arrays.equals(row.key, key) && family.equals(table);
-        }
-    }
+    private final RecentReads reads;
 
     /** Null until a scan needs it. */
     private @Nullable LaterWrites laterWrites;
@@ -69,6 +58,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         this.indexes = indexes;
         this.version = version;
         this.digest = digest;
+        reads = new RecentReads(batch);
     }
 
     @Override
@@ -77,24 +67,10 @@ final class CommandTables implements Tables, Indexes.Rows {
         String family = database.familyOf(table.name());
         byte[] storedKey = table.storedKey(key, this);
         byte[] value = batch.get(family, storedKey);
-        if (!indexes.of(family).isEmpty() && (value == null || value.length <= KEPT_VALUE_BYTES_MAX)) {
-            reads.removeIf(read -> read.isOf(family, storedKey));
-            if (reads.size() == READS_KEPT) {
-                reads.remove(0);
-            }
-            reads.add(new Read(family, new Row(storedKey, value)));
+        if (!indexes.of(family).isEmpty()) {
+            reads.add(family, storedKey, value);
         }
         return indexes.decode(table, key, value);
-    }
-
-    /** Returns the value of a row that is about to change. */
-    private byte @Nullable [] takeValue(String family, byte[] key) {
-        for (int i = 0; i < reads.size(); i++) {
-            if (reads.get(i).isOf(family, key)) {
-                return reads.remove(i).row().value;
-            }
-        }
-        return batch.get(family, key);
     }
 
     @Override
@@ -201,7 +177,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         String family = database.familyOf(table.name());
         List<Indexes.Change> changes = indexes.of(family).isEmpty()
                 ? List.of()
-                : indexes.changes(batch, family, key, takeValue(family, key), value);
+                : indexes.changes(batch, family, key, reads.take(family, key), value);
         long bytes = Row.size(key, value);
         for (int i = 0; i < changes.size(); i++) {
             bytes += changes.get(i).isNote() ? 0 : changes.get(i).entry().heapBytes();
