@@ -73,6 +73,11 @@ public final class HistoryFence extends LoopTask {
         activate();
     }
 
+    /** Returns whether this replica serves nothing yet, so that it should not be made the leader. */
+    public boolean isHolding() {
+        return isHolding;
+    }
+
     /** A learner in a later history has another storage id, so its frames do not count as heard. */
     private List<PeerId> unheardLearners() {
         Membership members = loop.progress().membership();
@@ -85,8 +90,7 @@ public final class HistoryFence extends LoopTask {
     }
 
     private boolean awaitsLearners() {
-        boolean hasAutopilot = loop.setup().mayFound();
-        return hasAutopilot && !unheardLearners().isEmpty();
+        return loop.setup().hasAutopilot() && !unheardLearners().isEmpty();
     }
 
     private boolean asks() {

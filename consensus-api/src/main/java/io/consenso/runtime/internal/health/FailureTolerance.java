@@ -41,7 +41,7 @@ public final class FailureTolerance extends LoopTask implements EnvelopeFields {
     /**
      * Creates the task.
      *
-     * @param isSound whether this replica has caught up, and its state is not disputed
+     * @param isSound whether this replica has caught up, and neither its state nor its history is in doubt
      */
     public FailureTolerance(
             TaskContext loop, Pacing pacing, DiskSpace space, ServingAbility ability, BooleanSupplier isSound) {

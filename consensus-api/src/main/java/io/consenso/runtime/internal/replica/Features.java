@@ -163,7 +163,8 @@ final class Features {
                     loop, stored, versions, initialVersion, members::isRequested, guard::mayRaiseVersion);
             lags = new LearnerLags(loop, () -> outcomes.digest().last() != null);
             Pacing pacing = new Pacing(loop, loop.log(), loop.router(), members::isRequested, lags::onPosition);
-            tolerance = new FailureTolerance(loop, pacing, space, ability, digests::isSound);
+            tolerance =
+                    new FailureTolerance(loop, pacing, space, ability, () -> digests.isSound() && !fence.isHolding());
             archiver =
                     Archiver.of(loop, stored, apply, snapshots, digests, clocks.clock(), migrations::inEffect, fence);
             loop.register(Stream.concat(tasks(versions, oldest, pacing).stream(), archiver.stream())

@@ -32,6 +32,11 @@ public record GroupSetup<M>(
         Style style) {
     private static final int DESCRIPTION_LENGTH_MAX = 4_000;
 
+    /** Only the autopilot leaves open whether a replica founds its group. */
+    public boolean hasAutopilot() {
+        return mayFound;
+    }
+
     /** Returns the configuration that is stored with the log and compared at each start. */
     public Optional<GroupConfig> config() {
         return founders.map(this::config);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.tests.fixtures.MemoryArchiveStore;
 import java.time.Duration;
 import java.util.List;
@@ -146,6 +147,22 @@ class TakeOverTest extends SitesTest {
         CompletableFuture<Bytes> answer = ask(follower);
         runUntil(answer::isDone);
         assertThat(answer).isCompleted();
+    }
+
+    @Test
+    void aPreferredLeaderTakesOverOnlyAfterItsWait() {
+        options.preferredLeaders(List.of(n(1))).requestTimeout(Duration.ofSeconds(1));
+        formSites();
+        cluster.crash(n(6));
+        // The leader looks for a preferred one every ten seconds.
+        for (int seconds = 6; seconds <= 10; seconds++) {
+            cluster.crash(n(1));
+            run(1_000 * seconds);
+            cluster.restart(n(1));
+            run(1);
+            runUntil(() -> replica(n(1)).status().role() == Role.LEADER);
+            propose(n(2), "after " + seconds);
+        }
     }
 
     @Test
