@@ -140,7 +140,7 @@ final class Calls {
 
         void noteServed(long nowNanos) {
             if (window != null && !isHeld()) {
-                window.shedder.served(deadlineNanos - timeoutNanos, deadlineNanos, nowNanos - sentAtNanos, nowNanos);
+                window.shedder.served(deadlineNanos - timeoutNanos, deadlineNanos, 1, nowNanos - sentAtNanos, nowNanos);
             }
         }
 
@@ -213,7 +213,7 @@ final class Calls {
             route(call, held > 0, nowNanos);
             if (call.window != null && call.isHeld()) {
                 held++;
-                call.window.shedder.arrived(1);
+                call.window.shedder.arrived(1, nowNanos);
             }
         }
     }

@@ -103,7 +103,7 @@ public final class SendQueue<T extends SendQueue.Item> {
             peakCommands = unanswered;
             peakAtNanos = item.arrivedNanos(timeoutNanos);
         }
-        shedder.arrived(item.commands());
+        shedder.arrived(item.commands(), item.arrivedNanos(timeoutNanos));
         ordinary.add(item);
         count(item, 1);
         hasRenewal |= item.isRenewal();

@@ -255,12 +255,14 @@ final class SendWindow {
     }
 
     void answered(long end, long nowNanos) {
+        long before = answeredCommands;
         Batch batch = remove(end);
         if (batch == null) {
             return;
         }
         if (!batch.isUrgent()) {
-            shedder.served(batch.arrivedNanos(), batch.deadlineNanos(), nowNanos - batch.sentAtNanos(), nowNanos);
+            long tookNanos = nowNanos - batch.sentAtNanos();
+            shedder.served(batch.arrivedNanos(), batch.deadlineNanos(), answeredCommands - before, tookNanos, nowNanos);
         }
         if (nowNanos - batch.deadlineNanos() > 0) {
             noteOverload(nowNanos);

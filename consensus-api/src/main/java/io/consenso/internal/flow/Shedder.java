@@ -23,8 +23,19 @@ public final class Shedder {
     /** How many old requests the latest arrivals may still displace. */
     private long displaceable;
 
-    public void arrived(int requests) {
+    /** When the arrivals were last ahead of the service. Requests that have come since then are no part of the excess. */
+    private long excessAtNanos;
+
+    /** How many more requests were served than have arrived since then. */
+    private long slack;
+
+    public void arrived(int requests, long arrivedNanos) {
         displaceable += 2L * requests;
+        slack -= requests;
+        if (slack < 0 || !isShedding(arrivedNanos)) {
+            slack = 0;
+            excessAtNanos = arrivedNanos;
+        }
     }
 
     /**
@@ -32,7 +43,8 @@ public final class Shedder {
      *
      * @param tookNanos how long ago it has left the queue
      */
-    public void served(long arrivedNanos, long deadlineNanos, long tookNanos, long nowNanos) {
+    public void served(long arrivedNanos, long deadlineNanos, long requests, long tookNanos, long nowNanos) {
+        slack += requests;
         boolean isTight = deadlineNanos - nowNanos < (deadlineNanos - arrivedNanos) / 10;
         tightSinceNanos = isTight ? Math.min(tightSinceNanos, nowNanos) : NEVER;
         servedAtNanos = nowNanos;
@@ -44,7 +56,9 @@ public final class Shedder {
         long timeoutNanos = deadlineNanos - arrivedNanos;
         boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= servedAtNanos - timeoutNanos / 20;
         boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
-        boolean isOld = sheds(timeoutNanos, nowNanos) && nowNanos - arrivedNanos > timeoutNanos / 10;
+        boolean isOld = sheds(timeoutNanos, nowNanos)
+                && nowNanos - arrivedNanos > timeoutNanos / 10
+                && arrivedNanos < excessAtNanos;
         // The refusals after a stall end by themselves. Until they have lasted, only a request near its deadline gives
         // way.
         boolean isLasting = nowNanos - beganNanos > missedTimeoutNanos / 2;

@@ -23,7 +23,7 @@ final class ShedderTest {
     void aStandingQueueKeepsARequestThatHasTimeForAnAnswer() {
         serve(950, 1_000);
         serve(950, 1_100);
-        shedder.arrived(100);
+        shedder.arrived(100, 1_100);
 
         assertThat(refuses(989, 1_100)).isFalse();
         assertThat(refuses(990, 1_100)).isTrue();
@@ -33,12 +33,25 @@ final class ShedderTest {
     void anArrivalDisplacesTwoOldRequestsAndNoYoungOne() {
         overloadForOverHalfATimeout(500);
 
-        shedder.arrived(1);
+        shedder.arrived(1, 1_110);
         assertThat(refuses(101, 1_110)).isTrue();
         assertThat(refuses(101, 1_110)).isTrue();
         assertThat(refuses(101, 1_110)).isFalse();
-        shedder.arrived(1);
+        shedder.arrived(1, 1_110);
         assertThat(refuses(100, 1_110)).isFalse();
+    }
+
+    @Test
+    void aRequestThatCameAfterTheExcessIsNotDisplaced() {
+        overloadForOverHalfATimeout(500);
+
+        serve(950, 1_110);
+        serve(950, 1_110);
+        shedder.arrived(1, 1_120);
+        shedder.arrived(1, 1_130);
+
+        assertThat(refuses(200, 1_290)).isTrue();
+        assertThat(refuses(170, 1_290)).isFalse();
     }
 
     @Test
@@ -57,7 +70,7 @@ final class ShedderTest {
         do {
             now += 100;
             serve(150, now);
-            shedder.arrived(1);
+            shedder.arrived(2, now);
         } while (refuses(500, now) && now < 100 * TIMEOUT);
 
         assertThat(now).isBetween(7 * TIMEOUT, 8 * TIMEOUT);
@@ -67,7 +80,7 @@ final class ShedderTest {
     void arrivalsDisplaceNothingInTheFirstHalfOfATimeout() {
         overload();
 
-        shedder.arrived(1);
+        shedder.arrived(1, 1_110);
         assertThat(refuses(500, 1_110)).isFalse();
     }
 
@@ -77,6 +90,8 @@ final class ShedderTest {
             serve(950, now);
             assertThat(refuses(TIMEOUT, now)).isTrue();
         }
+        shedder.arrived(10, beganNanos + 600);
+        assertThat(refuses(0, beganNanos + 600)).isFalse();
     }
 
     private void overload() {
@@ -86,7 +101,7 @@ final class ShedderTest {
     }
 
     private void serve(long ageNanos, long nowNanos) {
-        shedder.served(nowNanos - ageNanos, nowNanos - ageNanos + TIMEOUT, 10, nowNanos);
+        shedder.served(nowNanos - ageNanos, nowNanos - ageNanos + TIMEOUT, 1, 10, nowNanos);
     }
 
     private boolean refuses(long ageNanos, long nowNanos) {

@@ -37,7 +37,7 @@ final class QueryOrder<T> {
             urgent.add(query);
         } else {
             others.add(query);
-            shedder.arrived();
+            shedder.arrived(readOf.apply(query));
         }
     }
 

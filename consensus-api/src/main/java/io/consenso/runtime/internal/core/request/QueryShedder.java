@@ -42,8 +42,8 @@ public final class QueryShedder {
         this.requests = requests;
     }
 
-    public void arrived() {
-        shedder.arrived(1);
+    public void arrived(Read read) {
+        shedder.arrived(1, read.beganNanos);
     }
 
     /** Returns whether queries like this one are being shed. */
@@ -60,13 +60,14 @@ public final class QueryShedder {
             sinceNanos = nowNanos;
             runs = 0;
         }
-        if (read.isOver(nowNanos)) {
+        // A late query runs unless it is refused here, because the sweep that fails it comes only now and then.
+        if (read.future().isDone()) {
             noteRemoved(read, nowNanos);
         } else if (waiting > 0 && shedder.refuses(read.beganNanos, read.deadlineNanos, 1, nowNanos)) {
             refuse(read, nowNanos);
         } else {
             runs++;
-            shedder.served(read.beganNanos, read.deadlineNanos, 0, nowNanos);
+            shedder.served(read.beganNanos, read.deadlineNanos, 1, 0, nowNanos);
         }
     }
 

@@ -162,6 +162,20 @@ class CommandOverloadTest extends ClusterTest<CommandOverloadTest.Numbers> {
         assertThat(inTime).isGreaterThan(190).isEqualTo(succeeded(offered));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER", "FOLLOWER", "CLIENT"})
+    void commandsThatArriveAfterAPeakSucceed(From from) {
+        begin(from, Limit.APPLY);
+        offer(200, 25);
+        // The end of the peak shows only when the next batch is done.
+        run(500);
+
+        var after = offer(10, 10);
+        run(10_100);
+
+        assertThat(succeeded(after)).isEqualTo(after.size());
+    }
+
     @Test
     void aDistantClientWithAShortTimeoutIsServedBelowTheCapacity() {
         clientOptions = clientOptions.withRequestTimeout(Duration.ofSeconds(1));

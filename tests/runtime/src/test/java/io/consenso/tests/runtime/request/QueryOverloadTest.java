@@ -143,6 +143,18 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void queriesThatArriveAfterAPeakSucceed(boolean views) {
+        start(views);
+        offer(10 * CAPACITY, 25, this::ask);
+
+        assertThat(successes).isGreaterThan(25 * CAPACITY * 8 / 10);
+        // The end of the peak shows only when the next queries are done.
+        run(cost());
+        assertSucceed(offer(CAPACITY / 2, 10, this::ask));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void aBurstSucceedsWholeAfterAPeak(boolean views) {
         start(views);
         offer(10 * CAPACITY, 15, this::ask);
