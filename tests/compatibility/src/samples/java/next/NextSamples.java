@@ -6,13 +6,7 @@ import java.util.Map;
 
 /** Writes the formats that no release has yet. It is compiled with the programs of the last release. */
 public final class NextSamples {
-    private static final Map<String, WriteSamples.Program> PROGRAMS = Map.of(
-            "keys", PaymentsProgram::keys,
-            "keys-stream", PaymentsProgram::keysInStream,
-            "accounts-keyed", PaymentsProgram::accounts,
-            "erased", PaymentsProgram::erased,
-            "standbys", SitesProgram::standbys,
-            "takeover", SitesProgram::takeOver);
+    private static final Map<String, WriteSamples.Program> PROGRAMS = Map.of();
 
     private NextSamples() {}
 

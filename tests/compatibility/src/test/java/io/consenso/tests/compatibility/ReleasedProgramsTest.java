@@ -137,7 +137,7 @@ class ReleasedProgramsTest {
 
     @Test
     void theProgramsWithKeysStandbysAndErasureCompileAndRun() throws IOException, InterruptedException {
-        assertPrints(Releases.NEXT, """
+        assertPrints("0.7", """
                 declined: DECLINED, left: 70, again: 70, still: DECLINED, another: IDEMPOTENCY_KEY_REUSED
                 the payments passed their trial
                 order: 7-first, again: 7-first, paid for saw
