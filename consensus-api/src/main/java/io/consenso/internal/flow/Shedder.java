@@ -56,6 +56,11 @@ public final class Shedder {
         long timeoutNanos = deadlineNanos - arrivedNanos;
         boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= servedAtNanos - timeoutNanos / 20;
         boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
+        if (isOutOfTime && arrivedNanos >= excessAtNanos) {
+            // The counts mislead, for example because the requests have become more costly.
+            slack = 0;
+            excessAtNanos = nowNanos;
+        }
         boolean isOld = sheds(timeoutNanos, nowNanos)
                 && nowNanos - arrivedNanos > timeoutNanos / 10
                 && arrivedNanos < excessAtNanos;

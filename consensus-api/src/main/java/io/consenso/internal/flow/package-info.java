@@ -16,7 +16,7 @@
  * that it has less time left than the last answer took. From then on the queue refuses such requests. If that goes on for
  * half a timeout, it drops from its head: each arrival since the first refusal displaces up to two requests that have
  * waited for a tenth of their timeout. So the queue becomes short, but never runs out of work. A request that has come
- * since the service overtook the arrivals is not displaced.
+ * since the service overtook the arrivals is not displaced, unless one such request runs out of time.
  * The shedding ends after a quarter of a timeout without a refusal. It also ends after six timeouts, because
  * only a long queue can show whether the load would fit by now.
  */

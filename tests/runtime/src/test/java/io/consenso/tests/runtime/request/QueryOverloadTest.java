@@ -153,6 +153,18 @@ class QueryOverloadTest extends ClusterTest<StateMachine> {
         assertSucceed(offer(CAPACITY / 2, 10, this::ask));
     }
 
+    @Test
+    void keepsItsGoodputIfCostlyQueriesFollowAPeakOfCheapOnes() {
+        start(false);
+        offer(200, 14, millis -> ask(20));
+        offer(8, 16, millis -> ask(200));
+
+        var costly = offer(8, 20, millis -> ask(200));
+        run(10_100);
+
+        assertThat(costly.stream().filter(answer -> hasSucceeded(answer))).hasSizeGreaterThan(90);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aBurstSucceedsWholeAfterAPeak(boolean views) {
