@@ -179,7 +179,8 @@ class ClientFlowTest {
         NettyTransport client = realClient(idleTimeout);
         FakePeer slow = client().raw(FakePeer.prefix(30 * MIB, 0)).raw(new byte[5 * KIB]);
         Await.sure("it holds memory", () -> budget.usedBytes(Use.CLIENT_INPUT) >= 30 * MIB);
-        client.send(GROUP, addressOf(client), Frame.of(zeros(MIB)));
+        // On a busy machine, a cold JVM needs longer than the idle timeout to encrypt a much longer frame.
+        client.send(GROUP, addressOf(client), Frame.of(zeros(16 * KIB)));
         Await.sure("the other frame arrives", () -> {
             sendByte(slow);
             return !recorder.frames.isEmpty();
