@@ -28,6 +28,7 @@ public final class TakeOverScenario implements Scenario {
     private static final int PER_SECOND = 50;
     private static final Duration ROUND_TRIP = Duration.ofMillis(80);
     private static final Pattern ENDED = Pattern.compile("a take-over has ended the history of .* --since (\\d+)");
+    private static final Pattern LAST_KEPT = Pattern.compile("loses any commands after entry (\\d+)");
     private static final Pattern NOTE = Pattern.compile("\"note\":\"([^\"]+)\"");
 
     @Override
@@ -39,18 +40,21 @@ public final class TakeOverScenario implements Scenario {
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (Sites sites = new Sites(protocol, data, ROUND_TRIP)) {
             Callers before = serveAndLoseEast(sites);
-            print("  %s", sites.takeOver(WEST).replace("\n", "\n  "));
+            String plan = sites.takeOver(WEST);
+            print("  %s", plan.replace("\n", "\n  "));
             try (Callers after = new Callers(sites, WEST, "after")) {
                 after.start(PER_SECOND);
                 after.awaitMore(100);
                 sites.awaitMembers(after.admin(), WEST.ids(), List.of());
                 Set<String> listed = listExtraCommands(sites, returnEast(sites, after));
+                // That list also has the entries that the stand-bys had, but did not know to be committed.
+                Set<String> dropped = listExtraCommands(sites, lastKeptEntry(plan) + 1);
                 goBack(sites, after);
                 Set<String> booked = after.booked();
                 Set<String> lost = before.missingIn(booked);
                 require(!lost.isEmpty(), "the new history has commands that never left the east");
                 require(listed.containsAll(lost), "the new history lacks " + lost + ", but the list has " + listed);
-                require(Collections.disjoint(listed, booked), "the new history has some of the list " + listed);
+                require(Collections.disjoint(dropped, booked), "the new history has some of the list " + dropped);
                 require(after.missingIn(booked).isEmpty(), "the move has lost " + after.missingIn(booked));
                 StateCheck.requireEqualStates(sites, after.admin());
                 print(
@@ -88,7 +92,7 @@ public final class TakeOverScenario implements Scenario {
     }
 
     /** Starts the old site with its old list and callers. Returns the first entry that its messages name. */
-    private static String returnEast(Sites sites, Callers west) throws Exception {
+    private static long returnEast(Sites sites, Callers west) throws Exception {
         sites.connectSites();
         Set<String> entries = new HashSet<>();
         Callers callers = new Callers(sites, EAST, "stale");
@@ -108,11 +112,17 @@ public final class TakeOverScenario implements Scenario {
         Set<String> acknowledged = callers.missingIn(west.booked());
         require(acknowledged.isEmpty(), "the old site has acknowledged " + acknowledged);
         require(entries.size() == 1, "the old nodes name different entries: " + entries);
-        return entries.iterator().next();
+        return Long.parseLong(entries.iterator().next());
+    }
+
+    private static long lastKeptEntry(String plan) {
+        Matcher entry = LAST_KEPT.matcher(plan);
+        require(entry.find(), "the plan does not say what is lost: " + plan);
+        return Long.parseLong(entry.group(1));
     }
 
     /** Returns the notes in the longest list. */
-    private static Set<String> listExtraCommands(Sites sites, String since) throws Exception {
+    private static Set<String> listExtraCommands(Sites sites, long since) throws Exception {
         return sites.consenso(EAST, "log", "--since=" + since).values().stream()
                 .map(list ->
                         NOTE.matcher(list).results().map(note -> note.group(1)).collect(Collectors.toSet()))
