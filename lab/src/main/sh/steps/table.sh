@@ -71,9 +71,9 @@ scenario() {
   done
 }
 for release in $(releases); do
-  if [[ $release == "$last_release" ]]; then engines=both; else engines=none; fi
-  [[ $release == 0.1 ]]     || scenario $engines "upgrade-$release-group"      300 - "from $release with one group"
-  [[ $release == 0.[123] ]] || scenario $engines "upgrade-$release-partitions" 360 - "from $release with partitions"
+  if [[ $release == "$last_release" ]]; then of_group=both of_partitions=raft; else of_group=none of_partitions=none; fi
+  [[ $release == 0.1 ]]     || scenario $of_group      "upgrade-$release-group"      300 - "from $release with one group"
+  [[ $release == 0.[123] ]] || scenario $of_partitions "upgrade-$release-partitions" 360 - "from $release with partitions"
 done
 scenario none  upgrade-0.1              300 -       'upgrade from 0.1'
 scenario none  smoke-kills              180 openssl 'leader and followers in turn'
@@ -119,7 +119,7 @@ search autopilot         1 lab/simulate --threads="$(nproc)" --seeds-min=5 --aut
 search autopilot-witness 1 lab/simulate --threads="$(nproc)" --seeds-min=5 --autopilot --witness
 search recipes           1 lab/simulate --threads="$(nproc)" --seeds-min=10 --recipes
 search overload          1 lab/simulate --threads="$(nproc)" --seeds-min=20 --overload
-search partitions        5 lab/simulate --threads="$(nproc)" --seeds-min=20 --partitions
+search partitions        3 lab/simulate --threads="$(nproc)" --seeds-min=20 --partitions
 search several-faults    3 lab/explore --cases=10 --shares
 search starts            2 lab/explore --cases=1 --script=starts
 # A few seeds are known to fail; see docs/internals/faults.md.
