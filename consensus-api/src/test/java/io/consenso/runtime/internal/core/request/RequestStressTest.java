@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RequestStressTest {
     private static final int CALLERS = 4;
-    private static final int REQUESTS = 10_000;
+    private static final int ANSWERS = 20_000;
     private static final int PLACES = 16;
     private static final long TIMEOUT = 10_000_000_000L;
 
@@ -184,12 +184,16 @@ final class RequestStressTest {
         });
     }
 
-    /** Lets each caller submit bursts of requests, cancel some, and wait for the others. */
+    /**
+     * Lets each caller submit bursts of requests, cancel some, and wait for the others. The scheduler decides how many
+     * are refused, so the run ends after a number of answers.
+     */
     private void submitAll(LongConsumer submit) throws Exception {
         AtomicLong ids = new AtomicLong();
         AtomicLong answered = new AtomicLong();
+        long began = System.nanoTime();
         Callable<Void> caller = () -> {
-            while (ids.get() < CALLERS * REQUESTS) {
+            while (answered.get() < ANSWERS && System.nanoTime() - began < TimeUnit.MINUTES.toNanos(1)) {
                 List<Long> burst = IntStream.rangeClosed(
                                 0, ThreadLocalRandom.current().nextInt(8))
                         .mapToObj(i -> submitOne(ids.incrementAndGet(), submit))
@@ -203,7 +207,7 @@ final class RequestStressTest {
         for (Future<Void> each : callers.invokeAll(List.of(caller, caller, caller, caller))) {
             each.get();
         }
-        assertThat(answered.get()).isGreaterThan(REQUESTS);
+        assertThat(answered.get()).isGreaterThanOrEqualTo(ANSWERS);
     }
 
     private long submitOne(long id, LongConsumer submit) {
