@@ -157,7 +157,7 @@ class TakeOverTest extends SitesTest {
         // The leader looks for a preferred one every ten seconds.
         for (int seconds = 6; seconds <= 10; seconds++) {
             cluster.crash(n(1));
-            run(1_000 * seconds);
+            run(1_000L * seconds);
             cluster.restart(n(1));
             run(1);
             runUntil(() -> replica(n(1)).status().role() == Role.LEADER);
