@@ -76,6 +76,7 @@ public final class TakeOverScenario implements Scenario {
             callers.openAccounts();
             callers.start(PER_SECOND);
             sites.awaitMembers(callers.admin(), EAST.ids(), WEST.ids());
+            StateCheck.requireEqualStates(sites, callers.admin());
             callers.awaitMore(100);
             // The link fails first, so that the stand-bys are sure to lack some acknowledged commands.
             sites.separateSites();
