@@ -39,7 +39,8 @@ final class OverloadTrialTest {
         "RAFT, 2328, distant senders share a slow state machine",
         "PAXOS, 2445, two followers begin together on a narrow link",
         "PAXOS, 5614, a steady load has aged in the queues of its clients",
-        "PAXOS, 1850, a new leader learns values behind its own proposals"
+        "PAXOS, 1850, a new leader learns values behind its own proposals",
+        "PAXOS, 115919794, the leader writes a committed entry together with a long one"
     })
     void theGroupRecovers(Protocol protocol, long seed, String situation) {
         assertThatCode(() -> OverloadTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed))

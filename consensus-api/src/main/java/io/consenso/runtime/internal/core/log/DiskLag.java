@@ -9,7 +9,7 @@ import io.consenso.internal.race.Racy;
 
 /**
  * Tells the engine of a leader how long its disk lags: it completes no write, although the other replicas have committed
- * an entry that waits for it. The engine hands over after an election timeout.
+ * all entries that the write in progress may carry. The engine hands over after an election timeout.
  *
  * <p>Equally slow disks lag behind each other by up to the duration of a write, and a new leader would not help. Twice
  * the time that a commit takes therefore does not count. Loop lane only.
@@ -37,6 +37,10 @@ public final class DiskLag {
 
     private boolean isLagging;
     private long diskMovedAt;
+
+    /** The last entry when the disk last moved. The write in progress has no later one. */
+    private long writingIndex;
+
     private long lagNanos;
     private long countedUntil;
 
@@ -64,7 +68,7 @@ public final class DiskLag {
         if (progress.role() == Role.LEADER) {
             timeCommits(progress.commitIndex(), newLastIndex, nowNanos);
             if (!isLagging && commitNanos != NONE) {
-                detect(progress.commitIndex(), nowNanos);
+                detect(progress.commitIndex(), newLastIndex, nowNanos);
             }
         } else {
             isLagging = false;
@@ -97,10 +101,14 @@ public final class DiskLag {
         }
     }
 
-    private void detect(long newCommitIndex, long nowNanos) {
-        boolean hasChanged = newCommitIndex > commitIndex || diskMovedAt != lastMoveOfDisk(nowNanos);
-        diskMovedAt = lastMoveOfDisk(nowNanos);
-        if (hasChanged && !log.isWritten() && log.tail().isUnsyncedBelow(newCommitIndex)) {
+    private void detect(long newCommitIndex, long newLastIndex, long nowNanos) {
+        boolean hasMoved = diskMovedAt != lastMoveOfDisk(nowNanos);
+        if (hasMoved) {
+            diskMovedAt = lastMoveOfDisk(nowNanos);
+            writingIndex = newLastIndex;
+        }
+        boolean isOvertaken = (hasMoved || newCommitIndex > commitIndex) && newCommitIndex >= writingIndex;
+        if (isOvertaken && !log.isWritten() && log.tail().isUnsyncedBelow(newCommitIndex)) {
             isLagging = true;
             lagNanos = 0;
             countedUntil = nowNanos;

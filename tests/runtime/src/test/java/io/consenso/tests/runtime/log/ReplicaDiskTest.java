@@ -130,6 +130,22 @@ class ReplicaDiskTest extends ReplicaTest {
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
     }
 
+    /** The followers write the short command alone and commit it. The leader writes it together with the long one. */
+    @Test
+    void noLeaderMakesWayBecauseItsWriteAlsoCarriesALongCommand() {
+        PeerId leader = startBounded(1);
+        long epoch = cluster.status(leader).epoch();
+        cluster.peers().forEach(peer -> node(peer).disk().options(DiskOptions.ssd().withBytesPerSecond(100_000)));
+        node(leader).disk().stall(Duration.ofMillis(500));
+        propose(leader, "keeps the disk busy");
+        propose(leader, "short");
+        var unused = send(leader, COMMAND.repeat(50)).thenAccept(reply -> answered++);
+        run(10_000);
+        assertThat(cluster.leader()).contains(leader);
+        assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
+        assertThat(answered).isOne();
+    }
+
     @Tag("long")
     @Test
     void aFollowerWhoseDiskHangsHoldsNoMoreThanItsBoundAndCatchesUpSoonAfter() {
