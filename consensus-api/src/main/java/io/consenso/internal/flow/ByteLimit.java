@@ -73,8 +73,9 @@ final class ByteLimit {
         }
         isOverloaded = isGroupOverloaded;
         watchPath(last, nowNanos);
-        // Part of the time is the latency of the path, which more bytes would not prolong.
-        long latencyNanos = isOverloaded ? 0 : Math.min(fastestNanos, last.spanNanos()) * 4 / 5;
+        // Part of the time is the latency of the path, which more bytes would not prolong. A lone command does not show
+        // which part, and all senders would begin a peak with far too large windows.
+        long latencyNanos = isOverloaded || last.commands() == 1 ? 0 : Math.min(fastestNanos, last.spanNanos()) * 4 / 5;
         long carried =
                 (long) ((double) last.bytes() * (double) last.spanNanos() / (double) (last.spanNanos() - latencyNanos));
         // If an answer is far quicker than the one before, a disk may have written most of its bytes with the earlier

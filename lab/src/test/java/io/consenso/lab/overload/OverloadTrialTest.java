@@ -40,7 +40,9 @@ final class OverloadTrialTest {
         "PAXOS, 2445, two followers begin together on a narrow link",
         "PAXOS, 5614, a steady load has aged in the queues of its clients",
         "PAXOS, 1850, a new leader learns values behind its own proposals",
-        "PAXOS, 115919794, the leader writes a committed entry together with a long one"
+        "PAXOS, 115919794, the leader writes a committed entry together with a long one",
+        "PAXOS, 810713, many distant senders know a slow disk only from lone commands",
+        "RAFT, 810716, many distant senders know a narrow link only from lone commands"
     })
     void theGroupRecovers(Protocol protocol, long seed, String situation) {
         assertThatCode(() -> OverloadTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed))
