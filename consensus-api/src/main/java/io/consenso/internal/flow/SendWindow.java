@@ -150,8 +150,9 @@ final class SendWindow {
         // Batches may share an entry, whose first command is answered only with its last one.
         long oldestLeftNanos = isEmpty() ? leftNanos : batches.element().deadlineNanos() - nowNanos;
         long slackNanos = Math.min(leftNanos, oldestLeftNanos) - (long) nanosOfOthers() - timeoutNanos / 10;
-        // A larger window shortens only the wait for commits and for other senders.
-        long usefulNanos = Math.max(0, Math.min(slackNanos, 12 * commitNanos + (long) nanosOfOthers() / 8));
+        // A larger window shortens only the wait for other senders, and for the commits that their work does not cover.
+        long uncoveredNanos = Math.max(0, 12 * commitNanos - (long) nanosOfOthers());
+        long usefulNanos = Math.max(0, Math.min(slackNanos, uncoveredNanos + (long) nanosOfOthers() / 8));
         long steady = 1 + (workNanos + Math.min(2 * waitedNanos, usefulNanos)) / Math.max(1, applyNanos);
         long inTime = Math.min(timeoutNanos / 5 * 3, slackNanos) / Math.max(1, applyNanos);
         long applicable = Math.max(steady, Math.min(burstCommands, inTime));
