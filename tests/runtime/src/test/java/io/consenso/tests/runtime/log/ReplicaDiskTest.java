@@ -135,7 +135,8 @@ class ReplicaDiskTest extends ReplicaTest {
     void noLeaderMakesWayBecauseItsWriteAlsoCarriesALongCommand() {
         PeerId leader = startBounded(1);
         long epoch = cluster.status(leader).epoch();
-        cluster.peers().forEach(peer -> node(peer).disk().options(DiskOptions.ssd().withBytesPerSecond(100_000)));
+        cluster.peers()
+                .forEach(peer -> node(peer).disk().options(DiskOptions.ssd().withBytesPerSecond(100_000)));
         node(leader).disk().stall(Duration.ofMillis(500));
         propose(leader, "keeps the disk busy");
         propose(leader, "short");
