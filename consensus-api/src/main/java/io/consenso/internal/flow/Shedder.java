@@ -54,7 +54,7 @@ public final class Shedder {
     /** Returns whether to refuse this request, which is the oldest one that waits. */
     public boolean refuses(long arrivedNanos, long deadlineNanos, int requests, long nowNanos) {
         long timeoutNanos = deadlineNanos - arrivedNanos;
-        boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= servedAtNanos - timeoutNanos / 20;
+        boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= nowNanos - timeoutNanos / 20;
         boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
         if (isOutOfTime && arrivedNanos >= excessAtNanos) {
             // The counts mislead, for example because the requests have become more costly.

@@ -20,6 +20,14 @@ final class ShedderTest {
     }
 
     @Test
+    void aQueueWithRareAnswersStandsBeforeItsSecondLateAnswer() {
+        serve(950, 1_000);
+
+        assertThat(refuses(995, 1_049)).isFalse();
+        assertThat(refuses(995, 1_050)).isTrue();
+    }
+
+    @Test
     void aStandingQueueKeepsARequestThatHasTimeForAnAnswer() {
         serve(950, 1_000);
         serve(950, 1_100);

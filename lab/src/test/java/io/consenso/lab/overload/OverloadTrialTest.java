@@ -42,7 +42,8 @@ final class OverloadTrialTest {
         "PAXOS, 1850, a new leader learns values behind its own proposals",
         "PAXOS, 115919794, the leader writes a committed entry together with a long one",
         "PAXOS, 810713, many distant senders know a slow disk only from lone commands",
-        "RAFT, 810716, many distant senders know a narrow link only from lone commands"
+        "RAFT, 810716, many distant senders know a narrow link only from lone commands",
+        "RAFT, 198647033, each of many senders gets rare answers from slow disks"
     })
     void theGroupRecovers(Protocol protocol, long seed, String situation) {
         assertThatCode(() -> OverloadTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed))
