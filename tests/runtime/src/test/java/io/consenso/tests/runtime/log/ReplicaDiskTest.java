@@ -11,7 +11,6 @@ import io.consenso.tests.fixtures.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -177,7 +176,6 @@ class ReplicaDiskTest extends ReplicaTest {
 
     @Test
     void noLeaderMakesWayBecauseAllDisksAreSlow() {
-        LongSummaryStatistics answers = new LongSummaryStatistics();
         for (long seed = 1; seed <= Seeds.share(3); seed++) {
             PeerId leader = startBounded(seed);
             long epoch = cluster.status(leader).epoch();
@@ -188,11 +186,10 @@ class ReplicaDiskTest extends ReplicaTest {
                 load(leader, 10);
                 run(1_000);
             }
-            answers.accept(answered);
+            assertThat(answered).isGreaterThan(50);
             assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
             assertThat(cluster.leader()).contains(leader);
         }
-        assertThat(answers.getAverage()).isGreaterThan(50);
     }
 
     private PeerId startBounded(long seed) {
