@@ -55,7 +55,8 @@ public final class Shedder {
     public boolean refuses(long arrivedNanos, long deadlineNanos, int requests, long nowNanos) {
         long timeoutNanos = deadlineNanos - arrivedNanos;
         boolean isStanding = arrivedNanos < servedAtNanos && tightSinceNanos <= nowNanos - timeoutNanos / 20;
-        boolean isOutOfTime = isStanding && deadlineNanos - nowNanos <= Math.min(answerNanos, timeoutNanos / 3);
+        long spareNanos = deadlineNanos - nowNanos - Math.min(answerNanos, timeoutNanos / 3);
+        boolean isOutOfTime = isStanding && spareNanos <= 0;
         if (isOutOfTime && arrivedNanos >= excessAtNanos) {
             // The counts mislead, for example because the requests have become more costly.
             slack = 0;
@@ -64,10 +65,10 @@ public final class Shedder {
         boolean isOld = sheds(timeoutNanos, nowNanos)
                 && nowNanos - arrivedNanos > timeoutNanos / 10
                 && arrivedNanos < excessAtNanos;
-        // The refusals after a stall end by themselves. Until they have lasted, only a request near its deadline gives
-        // way.
+        // The refusals after a stall end by themselves. Until they have lasted, only a request whose answer would come
+        // near its deadline gives way.
         boolean isLasting = nowNanos - beganNanos > missedTimeoutNanos / 2;
-        boolean isDisplaced = isOld && displaceable > 0 && (isLasting || deadlineNanos - nowNanos < timeoutNanos / 10);
+        boolean isDisplaced = isOld && displaceable > 0 && (isLasting || spareNanos < timeoutNanos / 10);
         if (!isOutOfTime && !isDisplaced) {
             displaceable = isOld ? displaceable : 0;
             return false;

@@ -92,6 +92,15 @@ final class ShedderTest {
         assertThat(refuses(500, 1_110)).isFalse();
     }
 
+    @Test
+    void aRequestWhoseAnswerWouldComeNearItsDeadlineGivesWayAtOnce() {
+        overload();
+
+        shedder.arrived(1, 1_110);
+        assertThat(refuses(891, 1_110)).isTrue();
+        assertThat(refuses(890, 1_110)).isFalse();
+    }
+
     private void overloadForOverHalfATimeout(long beganNanos) {
         serve(950, beganNanos - 100);
         for (long now = beganNanos; now <= beganNanos + 600; now += 200) {

@@ -43,7 +43,8 @@ final class OverloadTrialTest {
         "PAXOS, 115919794, the leader writes a committed entry together with a long one",
         "PAXOS, 810713, many distant senders know a slow disk only from lone commands",
         "RAFT, 810716, many distant senders know a narrow link only from lone commands",
-        "RAFT, 198647033, each of many senders gets rare answers from slow disks"
+        "RAFT, 198647033, each of many senders gets rare answers from slow disks",
+        "PAXOS, 174295210, answers on a narrow link take more than a tenth of the timeout"
     })
     void theGroupRecovers(Protocol protocol, long seed, String situation) {
         assertThatCode(() -> OverloadTrial.run(protocol.engine(Protocol.ELECTION_TIMEOUT), seed))
