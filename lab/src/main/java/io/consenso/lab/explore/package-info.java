@@ -26,6 +26,7 @@
  * <ul>
  *   <li>A voter does not count for the majority if its disk is empty, or if it is a late founder whose storage the
  *       others do not know yet. A damaged voter counts only if it is the only one and all voters run with their disks.
+ *   <li>Until a founder is in the group, an empty founder with {@code replaceLostStorage} waits for all other nodes.
  *   <li>With a witness and several faults, the group must serve only if all voters with data are available.
  *   <li>A script need not complete if no majority exists without a damaged replica. Without autopilots, it need not
  *       complete after a fault has emptied a disk.
