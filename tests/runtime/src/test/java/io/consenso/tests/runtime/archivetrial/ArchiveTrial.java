@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** One run: a group archives under faults, loses all disks, is restored to a random moment, and does the same again. */
@@ -87,18 +88,29 @@ public final class ArchiveTrial {
         return past;
     }
 
-    /** Each entry within the retention must be restorable, except where the backlog was exceeded. */
+    /** Each entry within the retention must be restorable, except in the gaps that the reference names. */
     private void requireCovered(PastHistory past, List<RestorableRange> ranges, long nowMillis) {
         long oldest = past.at(Moment.ofTime(nowMillis - setting.retention().toMillis()))
                 .index();
+        List<PastHistory.Gap> skipped = gapsOfNewLeaders(past, ranges);
         LongStream missing = LongStream.rangeClosed(Math.max(past.firstIndex(), oldest), past.lastIndex())
-                .filter(index -> !past.gap().contains(index) && !contains(ranges, index));
+                .filter(index -> !past.gap().contains(index) && !contains(ranges, index))
+                .filter(index -> skipped.stream().noneMatch(gap -> gap.contains(index)));
         assertThat(missing.findFirst())
                 .as("the first entry that %s lacks; it has %s", past.identity(), ranges)
                 .isEmpty();
         setting.countIf(ranges.get(0).first().index() > past.firstIndex(), "expired log");
         setting.countIf(
                 ranges.size() > 1 && past.gap().contains(ranges.get(0).last().index() + 1), "gap");
+    }
+
+    /** A leader that has caught up from a snapshot beyond the end of the archive does not wait for the backlog of others. */
+    private static List<PastHistory.Gap> gapsOfNewLeaders(PastHistory past, List<RestorableRange> ranges) {
+        return IntStream.range(1, ranges.size())
+                .mapToObj(i -> new PastHistory.Gap(
+                        ranges.get(i - 1).last().index(), ranges.get(i).first().index()))
+                .filter(gap -> past.leaderSnapshots().stream().anyMatch(at -> gap.after() < at && at <= gap.before()))
+                .toList();
     }
 
     private void requireRefusal(ArchiveStore store, PastHistory past, List<RestorableRange> ranges, long last) {

@@ -31,6 +31,12 @@ class ArchiveTrialTest extends EngineTest {
         forEachSeed(1, 30, RollbackTrial::run);
     }
 
+    @Test
+    void aNewLeaderMayLackTheBacklog() {
+        // With Raft, a member catches up from a snapshot beyond the end of the archive, and leads two seconds later.
+        assertThat(ArchiveTrial.run(protocol, 81_557_266)).containsKey("fail-over");
+    }
+
     private interface Trial {
         void run(Setting setting, Protocol protocol) throws IOException;
     }

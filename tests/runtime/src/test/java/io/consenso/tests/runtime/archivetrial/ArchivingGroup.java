@@ -24,8 +24,10 @@ import io.consenso.tests.runtime.archivetrial.UnreliableArchive.Condition;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -60,6 +62,9 @@ final class ArchivingGroup implements AutoCloseable {
     private final List<String> acknowledged = new ArrayList<>();
     private final List<Long> migrating = new ArrayList<>();
     private final Set<PeerId> absentInUpgrade = new HashSet<>();
+    private final Map<PeerId, Long> lastEntries = new HashMap<>();
+    private final Map<PeerId, Long> fetchedSnapshots = new HashMap<>();
+    private final Set<Long> leaderSnapshots = new HashSet<>();
     private Optional<PeerId> lastLeader = Optional.empty();
     private long firstIndex;
     private boolean isGapReported;
@@ -115,6 +120,7 @@ final class ArchivingGroup implements AutoCloseable {
             firstIndex = firstArchivedSnapshot();
             setting.count("upgrade before the first upload");
         }
+        Set<Long> reported = isGapReported ? Set.copyOf(leaderSnapshots) : Set.of();
         PastHistory.Gap gap = setting.exceedsBacklog() ? exceedBacklog() : PastHistory.Gap.NONE;
         // Some advice stays for a minute after its cause.
         for (int second = 0; second < 60 && advice().contains("archive"); second++) {
@@ -137,7 +143,7 @@ final class ArchivingGroup implements AutoCloseable {
                 cluster.node(leader()).host().wallMillis());
         GroupIdentity identity =
                 cluster.replica(leader()).flatMap(Replica::identity).orElseThrow();
-        return new PastHistory(identity, states, firstIndex, lastIndex, gap, migrating, endMillis);
+        return new PastHistory(identity, states, firstIndex, lastIndex, gap, reported, migrating, endMillis);
     }
 
     private long firstArchivedSnapshot() {
@@ -232,7 +238,9 @@ final class ArchivingGroup implements AutoCloseable {
 
     private void observe() {
         isGapReported |= advice().contains(" gap ");
+        cluster.nodes().forEach(this::noteFetchedSnapshot);
         Optional<PeerId> leader = cluster.leader();
+        leader.map(fetchedSnapshots::get).ifPresent(leaderSnapshots::add);
         leader.flatMap(cluster::replica).ifPresent(replica -> {
             setting.countIf(lastLeader.isPresent() && !lastLeader.equals(leader), "fail-over");
             lastLeader = leader;
@@ -242,6 +250,15 @@ final class ArchivingGroup implements AutoCloseable {
                 migrating.add(replica.status().appliedIndex());
             }
         });
+    }
+
+    /** A fetched snapshot makes the log begin beyond its former end. */
+    private void noteFetchedSnapshot(SimulatedNode node) {
+        long floor = node.disk().durable(Setting.GROUP).floor().index();
+        Long last = lastEntries.put(node.peer(), Math.max(floor, node.disk().safeLastIndex()));
+        if (last != null && floor > last) {
+            fetchedSnapshots.put(node.peer(), floor);
+        }
     }
 
     private String advice() {

@@ -6,6 +6,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.runtime.internal.history.store.Moment;
 import io.consenso.tests.runtime.archivetrial.Chronicle.State;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a group has gone through until it lost all its disks.
@@ -14,6 +15,7 @@ import java.util.List;
  * @param firstIndex from where on the archive must have it, within the retention
  * @param lastIndex an entry that was acknowledged five seconds before the end
  * @param gap where the group has exceeded the bound of the backlog
+ * @param leaderSnapshots the entries of the snapshots from which later leaders had caught up; empty if no gap was reported
  * @param migrating entries at which a migration was under way
  */
 record PastHistory(
@@ -22,6 +24,7 @@ record PastHistory(
         long firstIndex,
         long lastIndex,
         Gap gap,
+        Set<Long> leaderSnapshots,
         List<Long> migrating,
         long endMillis) {
     /** The entries between these two may be missing. */
