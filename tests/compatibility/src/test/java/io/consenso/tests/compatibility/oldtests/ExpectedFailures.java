@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 record ExpectedFailures(Set<String> tests, Set<String> hanging, Map<String, String> messages) {
     /** The released builds, the oldest first. */
-    static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5", "0.6");
+    static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7");
 
     private static final Pattern KIND = Pattern.compile("(?:Wrong result|Seed|Addition|Superseded by (\\S+)): \\S.*");
 
