@@ -27,6 +27,12 @@ public interface ErasableState {
      *
      * @param activity completes the sentence "The member is still ..."
      * @param isOnApplyLane whether it runs between commands and is short. Otherwise it runs beside them and may block
+     * @param progress changes while the work advances. A step fails only if it has not advanced for a long time
      */
-    record Step(String activity, boolean isOnApplyLane, Attempt attempt) {}
+    record Step(String activity, boolean isOnApplyLane, Attempt attempt, LongSupplier progress) {
+        /** Creates a step that only waits, or does all its work in one attempt. */
+        public Step(String activity, boolean isOnApplyLane, Attempt attempt) {
+            this(activity, isOnApplyLane, attempt, () -> 0);
+        }
+    }
 }

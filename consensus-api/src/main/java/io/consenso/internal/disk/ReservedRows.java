@@ -55,6 +55,9 @@ public interface ReservedRows {
      */
     List<Map.Entry<byte[], byte[]>> readAppended(Family family, byte[] from, int bytes);
 
+    /** Returns the idempotency keys. The result is valid until the state is opened again. */
+    ExpiringKeys idempotencyKeys();
+
     /** Returns the current rows, which later writes do not change. */
     View view();
 

@@ -74,6 +74,11 @@ public final class MemoryRows implements ReservedRows {
     }
 
     @Override
+    public ExpiringKeys idempotencyKeys() {
+        throw new AssertionError("timers and events need no keys");
+    }
+
+    @Override
     public View view() {
         return new View() {
             @Override

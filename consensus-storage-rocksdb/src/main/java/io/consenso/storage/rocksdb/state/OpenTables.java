@@ -69,7 +69,7 @@ final class OpenTables {
             new IndexMarks(batch).revokeAll();
         }
         migration = RunningMigration.load(database, batch);
-        idempotencyKeys = new IdempotencyKeys(batch);
+        idempotencyKeys = new IdempotencyKeys(database, batch);
         byte[] stored = database.get(null, StateDatabase.OWN_FAMILY, VERSION);
         version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
         manifest.require(version);
@@ -159,15 +159,19 @@ final class OpenTables {
         FileRewrite files = database.rewrite();
         String rewriting = "rewriting the state, which waits for older views";
         return List.of(
-                new Step("removing the index entries of deleted rows", true, () -> {
-                    if (migration != null) {
-                        throw new IOException("a migration is running; wait for its end");
-                    }
-                    boolean isSwept = indexes.stale().tryFinish();
-                    batch.write();
-                    files.mark();
-                    return isSwept;
-                }),
+                new Step(
+                        "removing the index entries of deleted rows",
+                        true,
+                        () -> {
+                            if (migration != null) {
+                                throw new IOException("a migration is running; wait for its end");
+                            }
+                            boolean isSwept = indexes.stale().tryFinish();
+                            batch.write();
+                            files.mark();
+                            return isSwept;
+                        },
+                        () -> indexes.stale().sweptParts()),
                 new Step(rewriting, false, () -> files.tryRewriteAll(availableBytes.getAsLong())),
                 // Only now, because reads would have to step over all tombstones.
                 new Step("forgetting deleted keys", true, () -> {

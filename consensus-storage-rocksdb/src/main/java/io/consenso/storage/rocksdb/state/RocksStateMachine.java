@@ -141,8 +141,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     /**
-     * Returns for how long in log time a new {@linkplain #idempotencyKey idempotency key} is known; by default a day. Later
-     * commands then remove its rows, a few at a time.
+     * Returns for how long in log time a new {@linkplain #idempotencyKey idempotency key} is known; by default a day. The
+     * group then removes the key and its outcome, also while it gets no commands.
      *
      * @param version the version of the group. Change the result only from a new version on
      */
@@ -251,7 +251,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         lastIndex = command.index();
         OpenTables state = state();
         IdempotencyKeys keys = state.idempotencyKeys();
-        keys.removeExpired(command.timeMillis());
+        keys.beforeCommand(command.timeMillis());
         try {
             Bytes reply = applyAndSave(command, state);
             if (newKey != null) {
@@ -262,7 +262,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
             return known.reply();
         } catch (Exception e) {
             if (newKey != null) {
-                keys.rememberRejection(newKey, e);
+                keys.rememberRejection(newKey, e, digest(state));
             }
             throw e;
         } finally {
@@ -433,7 +433,13 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
             throw t;
         }
         lastIndex = 0;
-        RowOffers.offer(live, new ReservedFamilies(this::database, () -> state().batch(), () -> takeView(lastIndex)));
+        RowOffers.offer(
+                live,
+                new ReservedFamilies(
+                        this::database,
+                        () -> state().batch(),
+                        () -> takeView(lastIndex),
+                        () -> state().idempotencyKeys()));
     }
 
     @Override

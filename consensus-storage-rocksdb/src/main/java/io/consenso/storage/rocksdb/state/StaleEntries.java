@@ -57,6 +57,7 @@ final class StaleEntries {
     private long recentBytes;
     private long puts;
     private long checks;
+    private long sweptParts;
 
     /**
      * A range of an index in which a scan has found only stale entries.
@@ -232,6 +233,7 @@ final class StaleEntries {
             }
             batch.save();
             checks = 0;
+            sweptParts++;
             swept.removeFirst();
             if (rest != null) {
                 swept.add(index);
@@ -241,6 +243,10 @@ final class StaleEntries {
                 recentBytes = 0;
             }
         }
+    }
+
+    long sweptParts() {
+        return sweptParts;
     }
 
     /** Sweeps one more part now. Returns whether no stale entries are left. Call it between commands. */

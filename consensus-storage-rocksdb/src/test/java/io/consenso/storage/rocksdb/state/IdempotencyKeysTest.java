@@ -9,6 +9,8 @@ import io.consenso.Command;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.disk.ErasableState;
+import io.consenso.internal.disk.ExpiringKeys;
+import io.consenso.internal.disk.RowOffers;
 import io.consenso.storage.rocksdb.internal.state.batch.IdempotencyKeys;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import java.io.ByteArrayInputStream;
@@ -21,15 +23,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IdempotencyKeysTest {
     private static final long DAY = Duration.ofDays(1).toMillis();
@@ -39,6 +45,9 @@ class IdempotencyKeysTest {
     private ScriptedMachine machine;
     private long now = 1_000;
     private int keysFrom = 1;
+
+    /** Null for the default. */
+    private Duration retention;
 
     /** The key of a command is the text before its colon. The application's own stream is empty. */
     private class Keyed extends ScriptedMachine {
@@ -51,6 +60,11 @@ class IdempotencyKeysTest {
             return Optional.of(text)
                     .filter(any -> version >= keysFrom && text.contains(":"))
                     .map(any -> text.substring(0, text.indexOf(':')));
+        }
+
+        @Override
+        protected Duration idempotencyKeyRetention(int version) {
+            return retention == null ? super.idempotencyKeyRetention(version) : retention;
         }
 
         @Override
@@ -268,5 +282,86 @@ class IdempotencyKeysTest {
             }
         }
         assertThat(restarted.canonical()).isEqualTo(machine.canonical());
+    }
+
+    /** Opens a state as a replica does, and returns its keys. */
+    private ExpiringKeys keysOf(Path live, ScriptedMachine closed) throws IOException {
+        return RowOffers.during(live, () -> builds.open(live, closed))
+                .orElseThrow()
+                .idempotencyKeys();
+    }
+
+    /**
+     * The retention changes at random, and the queue changes its order in the middle. Keys are used again while they wait in
+     * either queue. One of the two states is replaced by its own stream from time to time.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void keysInTheOrderOfExpiryFollowAModel(long seed) throws IOException {
+        var random = new SplittableRandom(seed);
+        List<ScriptedMachine> machines = List.of(new Keyed(), new Keyed());
+        List<ExpiringKeys> keys =
+                List.of(keysOf(builds.newDirectory(), machines.get(0)), keysOf(builds.newDirectory(), machines.get(1)));
+        Map<String, Long> expiries = new HashMap<>();
+        for (int step = 0; step < 3_000; step++) {
+            boolean isOrdered = step >= 1_500;
+            now += random.nextInt(300) == 0 ? random.nextLong(DAY) : random.nextLong(1_000);
+            retention = Duration.ofMillis(random.nextLong(1, random.nextBoolean() ? 3 * DAY : 60_000));
+            String text = random.nextInt(1_000) + ":1";
+            boolean isNew = expiries.getOrDefault(text, 0L) <= now;
+            boolean isRemembered = isNew && random.nextInt(10) > 0;
+            if (isRemembered) {
+                expiries.put(text, now + retention.toMillis());
+            }
+            boolean endsEntry = isOrdered && random.nextInt(step < 2_000 ? 100 : 5) == 0;
+            for (int i = 0; i < 2; i++) {
+                if (isOrdered) {
+                    keys.get(i).orderByExpiry();
+                }
+                Consumer<Tables> code =
+                        !isNew ? MUST_NOT_RUN : isRemembered ? put("a") : fail(new Rejected("TOO_EARLY", "wait"));
+                assertThat(send(machines.get(i), text, code))
+                        .as("step " + step)
+                        .contains(isNew && !isRemembered ? "wait" : text);
+                if (endsEntry) {
+                    keys.get(i).removeExpired(now, true);
+                }
+            }
+            if (endsEntry && random.nextInt(10) == 0) {
+                stream(machines.get(1), machines.get(1));
+                assertThat(machines.get(1).canonical())
+                        .isEqualTo(machines.get(0).canonical());
+            }
+        }
+
+        machine = machines.get(0);
+        keys.get(0).removeExpired(now, false);
+        long[] left = expiries.values().stream()
+                .mapToLong(time -> time)
+                .filter(time -> time > now)
+                .sorted()
+                .toArray();
+        assertThat(keys.get(0).dueMillis()).isEqualTo(left[0]);
+        assertThat(storedRows()).isBetween(2L * left.length, 3L * left.length);
+        keys.get(0).removeExpired(left[left.length - 1], false);
+        assertThat(storedRows()).isZero();
+        assertThat(keys.get(0).isEmpty()).isTrue();
+    }
+
+    @Test
+    void anEntryRemovesABoundedNumberOfKeysAndMoreThanItAdds() throws IOException {
+        machine = new Keyed();
+        ExpiringKeys keys = keysOf(builds.newDirectory(), machine);
+        keys.orderByExpiry();
+        IntStream.range(0, 2_000).forEach(key -> send(key + ":1", put("a")));
+        keys.removeExpired(now, true);
+        now += DAY;
+
+        keys.removeExpired(now, false);
+        assertThat(storedRows()).isEqualTo(2 * 1_000);
+
+        IntStream.range(0, 100).forEach(key -> send("new" + key + ":1", put("a")));
+        keys.removeExpired(now, true);
+        assertThat(storedRows()).isEqualTo(2 * (1_100 - 64 - 200));
     }
 }

@@ -6,38 +6,49 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.Effects;
-import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
-import java.io.IOError;
-import java.io.IOException;
+import io.consenso.internal.disk.ExpiringKeys;
+import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the first outcome of each idempotency key until it expires. The rows depend only on the log, except for the
- * texts of rejections. Both families are created by the first key. One thread uses it, between the writes of commands.
+ * texts of rejections. One thread uses it, between the writes of commands.
+ *
+ * <p>Each key is also in one of two queues. Until the replica calls {@link #orderByExpiry}, new keys enter the {@link
+ * InsertionQueue}, and each command removes a few expired ones. Afterwards they enter the {@link ExpiryQueue}, and each
+ * entry of the log removes expired keys and moves some from the former queue.
  *
  * <p>The constants decide about outcomes and rows, so all builds need the same.
  */
-public final class IdempotencyKeys {
-    /** By key: the number in the queue, the fingerprint of the command, the kind of the outcome, and its bytes. */
+public final class IdempotencyKeys implements ExpiringKeys {
+    /**
+     * By key: its place, the fingerprint of the command, the kind of the outcome, and the bytes of that. The place is the
+     * number that the key got in the {@link InsertionQueue}, or else the time of expiry with all bits inverted, which is negative.
+     */
     private static final String OUTCOMES = "$idempotency-keys";
 
-    /** By consecutive numbers: the time of expiry and the key. The key is missing if it was used again since. */
-    private static final String QUEUE = "$idempotency-queue";
-
-    public static final List<String> FAMILIES = List.of(OUTCOMES, QUEUE);
+    public static final List<String> FAMILIES = List.of(OUTCOMES, InsertionQueue.FAMILY, ExpiryQueue.FAMILY);
 
     private static final int KEY_BYTES_MAX = 1_024;
     private static final int REMOVALS_PER_COMMAND = 16;
+
+    /** How many keys an entry with commands removes besides its share for each new key. */
+    private static final int AWAITED_STEP_KEYS = 64;
+
+    /** How many keys an entry without commands removes, and one step of a search checks. */
+    private static final int STEP_KEYS = 1_000;
+
     private static final int FINGERPRINT_BYTES = 16;
     private static final int KIND_OFFSET = Long.BYTES + FINGERPRINT_BYTES;
     private static final byte REPLY = 0;
@@ -46,15 +57,15 @@ public final class IdempotencyKeys {
     /** The command may succeed once the group has a higher version. */
     private static final Set<String> NOT_YET = Set.of("TOO_EARLY", "NO_INDEX");
 
+    private final StateDatabase database;
     private final IndexedBatch batch;
+    private final InsertionQueue inserted;
+    private final ExpiryQueue expiring;
     private final MessageDigest sha256;
-
-    // The queue has the numbers from first to next - 1. Both are 0 if it is empty, as they would be after a restart.
-    private long first;
-    private long next;
-
-    /** No key expires before this time. */
-    private long firstExpiryMillis;
+    private final List<NewKey> undigested = new ArrayList<>();
+    private boolean isOrderedByExpiry;
+    private int newKeysOfEntry;
+    private long removals;
 
     /** The key of a command that is being applied for the first time. */
     public static final class NewKey {
@@ -62,12 +73,19 @@ public final class IdempotencyKeys {
         private final byte[] fingerprint;
         private final long expiryMillis;
 
-        private NewKey(byte[] key, byte[] fingerprint, long expiryMillis) {
+        /** An earlier use of the key, which has expired but is not removed yet. */
+        private final @Nullable Use expired;
+
+        private NewKey(byte[] key, byte[] fingerprint, long expiryMillis, @Nullable Use expired) {
             this.key = key;
             this.fingerprint = fingerprint;
             this.expiryMillis = expiryMillis;
+            this.expired = expired;
         }
     }
+
+    /** When a stored key expires, and how to take it out of its queue. */
+    private record Use(long expiryMillis, Runnable dequeue) {}
 
     /** Ends a repeated command. It passes the stored bytes around the codec, which may have changed since. */
     public static final class KnownReply extends RuntimeException {
@@ -85,8 +103,11 @@ public final class IdempotencyKeys {
         }
     }
 
-    public IdempotencyKeys(IndexedBatch batch) {
+    public IdempotencyKeys(StateDatabase database, IndexedBatch batch) {
+        this.database = database;
         this.batch = batch;
+        inserted = new InsertionQueue(batch);
+        expiring = new ExpiryQueue(batch);
         try {
             sha256 = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -95,50 +116,103 @@ public final class IdempotencyKeys {
         load();
     }
 
-    /** Finds the ends of the queue. Call it after the rows were replaced. */
+    /** Finds the ends of the queues. Call it after the rows were replaced. */
     public void load() {
-        first = firstNumber(KeyRange.ALL).orElse(0L);
-        next = firstNumber(KeyRange.ALL.descending()).orElse(-1L) + 1;
-        firstExpiryMillis = Long.MIN_VALUE;
+        inserted.load();
+        expiring.load();
     }
 
-    private Optional<Long> firstNumber(KeyRange range) {
-        return batch.scan(QUEUE, range).findFirst().map(row -> leadingNumber(row.getKey()));
-    }
-
+    @Override
     public boolean isEmpty() {
-        return first == next;
+        return inserted.isEmpty() && expiring.isEmpty();
     }
 
-    /** Removes the oldest keys if they have expired, but only a few. Saves the batch. */
-    public void removeExpired(long timeMillis) {
-        for (int i = 0; i < REMOVALS_PER_COMMAND && !isEmpty() && firstExpiryMillis <= timeMillis; i++) {
-            byte[] queued = queued(first);
-            firstExpiryMillis = leadingNumber(queued);
-            if (firstExpiryMillis <= timeMillis) {
-                if (queued.length > Long.BYTES) {
-                    batch.put(OUTCOMES, Arrays.copyOfRange(queued, Long.BYTES, queued.length), null);
-                }
-                batch.put(QUEUE, bytesOf(first++), null);
-                batch.save();
-                if (isEmpty()) {
-                    first = 0;
-                    next = 0;
-                }
+    @Override
+    public void orderByExpiry() {
+        isOrderedByExpiry = true;
+    }
+
+    /** Removes a few expired keys, unless the replica does that. Saves the batch. */
+    public void beforeCommand(long timeMillis) {
+        if (!isOrderedByExpiry) {
+            takeInserted(timeMillis, timeMillis, REMOVALS_PER_COMMAND);
+        }
+    }
+
+    /** Takes the first keys out of the {@link InsertionQueue}, while they expire by {@code untilMillis}. */
+    private void takeInserted(long timeMillis, long untilMillis, int countMax) {
+        for (int count = 0; count < countMax; count++) {
+            InsertionQueue.Queued head = inserted.poll(untilMillis);
+            if (head == null) {
+                return;
+            } else if (head.key.length > 0 && head.expiryMillis <= timeMillis) {
+                batch.put(OUTCOMES, head.key, null);
+            } else if (head.key.length > 0) {
+                expiring.add(head.expiryMillis, head.key, true);
             }
+            removals++;
+            batch.save();
         }
     }
 
-    private byte[] queued(long number) {
-        byte[] row = batch.get(QUEUE, bytesOf(number));
-        if (row == null) {
-            throw new IOError(new IOException("the queue of idempotency keys lacks the row " + number));
+    @Override
+    public void removeExpired(long timeMillis, boolean isAwaited) {
+        int newKeys = newKeysOfEntry;
+        newKeysOfEntry = 0;
+        if (dueMillis() > timeMillis) {
+            return;
         }
-        return row;
+        // Two for each new key, so that a backlog shrinks under any load.
+        int countMax = (isAwaited ? AWAITED_STEP_KEYS : STEP_KEYS) + 2 * newKeys;
+        takeInserted(timeMillis, Long.MAX_VALUE, countMax);
+        expiring.removeExpired(timeMillis, countMax, key -> {
+            batch.put(OUTCOMES, key, null);
+            removals++;
+        });
+        batch.save();
+        if (!isAwaited) {
+            // In an idle group, the deletions would stay in the heap, where they free no space.
+            FAMILIES.forEach(batch::write);
+        }
+    }
+
+    @Override
+    public long dueMillis() {
+        return inserted.isEmpty() ? expiring.firstMillis() : Long.MIN_VALUE;
+    }
+
+    @Override
+    public boolean hasRoomForDeletions() {
+        return database.canCompact();
+    }
+
+    @Override
+    public Search searchExpired(long timeMillis) {
+        return new Search() {
+            /** No row of the {@link InsertionQueue} below this number has an expired key. */
+            private long number;
+
+            @Override
+            public boolean isClear() {
+                number = Math.max(number, inserted.first());
+                for (int count = 0; number < inserted.next(); count++, number++) {
+                    InsertionQueue.Queued row = inserted.get(number);
+                    if (count == STEP_KEYS || (row.key.length > 0 && row.expiryMillis <= timeMillis)) {
+                        return false;
+                    }
+                }
+                return expiring.firstMillis() > timeMillis;
+            }
+
+            @Override
+            public long progress() {
+                return number + removals;
+            }
+        };
     }
 
     /**
-     * Returns what remembers the outcome of this command, unless its key has one. Saves the batch.
+     * Returns what remembers the outcome of this command, unless its key has one.
      *
      * @throws KnownReply if the command has had a reply
      * @throws Rejected if the command has been rejected, if another command has had the key, or if the key is invalid
@@ -157,17 +231,32 @@ public final class IdempotencyKeys {
         sha256.update(command.payload().asByteBuffer());
         byte[] fingerprint = Arrays.copyOf(sha256.digest(), FINGERPRINT_BYTES);
         byte[] known = batch.get(OUTCOMES, key);
+        Use earlier = null;
         if (known != null) {
-            long expiredMillis = leadingNumber(queued(leadingNumber(known)));
-            if (expiredMillis > command.timeMillis()) {
+            earlier = useOf(key, ByteBuffer.wrap(known).getLong());
+            if (earlier.expiryMillis() > command.timeMillis()) {
                 throw outcomeOf(known, fingerprint);
             }
-            batch.put(OUTCOMES, key, null);
-            batch.put(QUEUE, Arrays.copyOf(known, Long.BYTES), bytesOf(expiredMillis));
-            batch.save();
         }
         long expiryMillis = command.timeMillis() + keptMillis;
-        return new NewKey(key, fingerprint, expiryMillis < command.timeMillis() ? Long.MAX_VALUE : expiryMillis);
+        var added = new NewKey(
+                key, fingerprint, expiryMillis < command.timeMillis() ? Long.MAX_VALUE : expiryMillis, earlier);
+        if (earlier != null && !isOrderedByExpiry) {
+            // Members with release 0.7 remove the earlier use now, even if the command is then not remembered.
+            earlier.dequeue().run();
+            batch.put(OUTCOMES, key, null);
+            batch.save();
+        }
+        return added;
+    }
+
+    private Use useOf(byte[] key, long place) {
+        OptionalLong ordered = place < 0 ? OptionalLong.of(~place) : expiring.expiryOfMoved(key);
+        if (ordered.isPresent()) {
+            return new Use(ordered.getAsLong(), () -> expiring.remove(ordered.getAsLong(), key, place >= 0));
+        }
+        long expiryMillis = inserted.get(place).expiryMillis;
+        return new Use(expiryMillis, () -> inserted.clearKey(place, expiryMillis));
     }
 
     private static RuntimeException outcomeOf(byte[] row, byte[] fingerprint) {
@@ -179,52 +268,58 @@ public final class IdempotencyKeys {
     }
 
     /**
-     * Remembers a reply, and saves the batch. A rejected command adds nothing to the digest. So if only some replicas have
-     * remembered a rejection, it is the number of this row that shows the difference.
+     * Remembers a reply, and saves the batch.
+     *
+     * @param digest null if the replicas do not compare their writes
      */
     public void rememberReply(NewKey key, Bytes reply, @Nullable Effects digest) {
-        if (digest != null) {
-            digest.digestRow(QUEUE, Bytes.ofLong(next), Bytes.wrap(queueRow(key)));
-        }
-        remember(key, REPLY, reply);
+        remember(key, REPLY, reply, digest);
     }
 
     /** Remembers the rejection that the caller gets for an exception, unless it only says "not yet". Saves the batch. */
-    public void rememberRejection(NewKey key, Exception thrown) {
+    public void rememberRejection(NewKey key, Exception thrown, @Nullable Effects digest) {
         Rejected rejection = Rejected.by(thrown);
         if (rejection.code().filter(NOT_YET::contains).isEmpty()) {
-            remember(key, REJECTION, Bytes.ofUtf8(String.valueOf(rejection.getMessage())));
+            remember(key, REJECTION, Bytes.ofUtf8(String.valueOf(rejection.getMessage())), digest);
         }
     }
 
-    private void remember(NewKey key, byte kind, Bytes outcome) {
+    private void remember(NewKey key, byte kind, Bytes outcome, @Nullable Effects digest) {
+        long place = isOrderedByExpiry ? ~key.expiryMillis : inserted.next();
         ByteBuffer row = ByteBuffer.allocate(KIND_OFFSET + 1 + outcome.length());
-        row.putLong(next).put(key.fingerprint).put(kind).put(outcome.asByteBuffer());
+        row.putLong(place).put(key.fingerprint).put(kind).put(outcome.asByteBuffer());
         batch.put(OUTCOMES, key.key, row.array());
-        if (isEmpty()) {
-            firstExpiryMillis = key.expiryMillis;
+        if (isOrderedByExpiry) {
+            // Only now, because a command that is not remembered must leave all rows as they are on the other replicas.
+            if (key.expired != null) {
+                key.expired.dequeue().run();
+            }
+            expiring.add(key.expiryMillis, key.key, false);
+            newKeysOfEntry++;
+            if (digest != null) {
+                // Not through the effects, because the replica discards those of a rejected command.
+                undigested.add(key);
+            }
+        } else {
+            byte[] queued = inserted.add(key.expiryMillis, key.key);
+            if (digest != null && kind == REPLY) {
+                digest.digestRow(InsertionQueue.FAMILY, Bytes.ofLong(place), Bytes.wrap(queued));
+            }
         }
-        batch.put(QUEUE, bytesOf(next++), queueRow(key));
         batch.save();
     }
 
-    private static byte[] queueRow(NewKey key) {
-        return ByteBuffer.allocate(Long.BYTES + key.key.length)
-                .putLong(key.expiryMillis)
-                .put(key.key)
-                .array();
+    @Override
+    public void digestNew(Digest digest) {
+        for (int i = 0; i < undigested.size(); i++) {
+            NewKey key = undigested.get(i);
+            digest.row(OUTCOMES, Bytes.wrap(key.key), Bytes.ofLong(key.expiryMillis));
+        }
+        undigested.clear();
     }
 
     /** Returns what replicas compare of a row of any family. Builds and JVMs may word a rejection differently. */
     public static byte[] comparablePart(String family, byte[] row) {
         return family.equals(OUTCOMES) && row[KIND_OFFSET] == REJECTION ? Arrays.copyOf(row, KIND_OFFSET + 1) : row;
-    }
-
-    private static long leadingNumber(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).getLong();
-    }
-
-    private static byte[] bytesOf(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 }

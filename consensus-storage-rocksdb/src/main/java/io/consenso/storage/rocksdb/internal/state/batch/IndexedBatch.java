@@ -285,7 +285,7 @@ public final class IndexedBatch {
     }
 
     /** The rows stay until all are written, because a replica goes on if a query or a capture runs out of memory. */
-    private void write(String family) {
+    void write(String family) {
         writeSlice(family, Long.MAX_VALUE);
         BufferedRows buffered = saved.get(family);
         if (buffered != null) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.internal.state.batch;
 
+import io.consenso.internal.disk.ExpiringKeys;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
@@ -21,13 +22,18 @@ public final class ReservedFamilies implements ReservedRows {
     private final Supplier<Optional<StateDatabase>> database;
     private final Supplier<IndexedBatch> batch;
     private final Supplier<FrozenRows> views;
+    private final Supplier<ExpiringKeys> keys;
 
     /** Takes suppliers of what is open now. That of the database is called on any thread. */
     public ReservedFamilies(
-            Supplier<Optional<StateDatabase>> database, Supplier<IndexedBatch> batch, Supplier<FrozenRows> views) {
+            Supplier<Optional<StateDatabase>> database,
+            Supplier<IndexedBatch> batch,
+            Supplier<FrozenRows> views,
+            Supplier<ExpiringKeys> keys) {
         this.database = database;
         this.batch = batch;
         this.views = views;
+        this.keys = keys;
     }
 
     private static String nameOf(Family family) {
@@ -94,6 +100,11 @@ public final class ReservedFamilies implements ReservedRows {
         return database.get()
                 .map(open -> open.readUncached(nameOf(family), from, bytes))
                 .orElse(List.of());
+    }
+
+    @Override
+    public ExpiringKeys idempotencyKeys() {
+        return keys.get();
     }
 
     @Override

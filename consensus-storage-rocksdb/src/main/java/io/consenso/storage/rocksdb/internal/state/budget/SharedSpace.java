@@ -46,9 +46,9 @@ public final class SharedSpace {
     /** Guarded by this. */
     private @Nullable Thread watcher;
 
-    // Only the watcher uses these.
+    // Only the watcher writes these.
     private @Nullable Thread sweeper;
-    private boolean isHolding;
+    private volatile boolean isHolding;
 
     /** A database. Its methods do nothing once it is closed, and leave errors to its owner. */
     public interface Database {
@@ -70,6 +70,11 @@ public final class SharedSpace {
 
     public long volumeBytes() {
         return volume.totalBytes();
+    }
+
+    /** Returns whether all compactions are held for lack of space. */
+    public boolean isHolding() {
+        return isHolding;
     }
 
     public synchronized void add(Database database) {

@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.internal.state.database;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
+import io.consenso.storage.rocksdb.internal.state.budget.SharedSpace;
 import io.consenso.storage.rocksdb.internal.state.rows.Fields;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
 import io.consenso.storage.rocksdb.internal.state.rows.Row;
@@ -323,6 +324,11 @@ public final class StateDatabase {
             }
             return true;
         });
+    }
+
+    /** Returns false while the volume is so full that compactions are held. Any thread. */
+    public boolean canCompact() {
+        return options.sharedSpace().filter(SharedSpace::isHolding).isEmpty();
     }
 
     /** Returns whether the volume has room for {@link #freeRange}. A write without room would end the database. */

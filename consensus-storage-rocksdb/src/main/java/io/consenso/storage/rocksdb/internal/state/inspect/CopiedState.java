@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb.internal.state.inspect;
 import io.consenso.internal.disk.InspectableView;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.storage.rocksdb.internal.state.batch.FrozenRows;
+import io.consenso.storage.rocksdb.internal.state.batch.IdempotencyKeys;
 import io.consenso.storage.rocksdb.internal.state.batch.IndexedBatch;
 import io.consenso.storage.rocksdb.internal.state.batch.ReservedFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
@@ -47,7 +48,8 @@ public final class CopiedState implements FrozenRows, AutoCloseable {
     }
 
     public ReservedRows reservedRows() {
-        return new ReservedFamilies(() -> Optional.of(database), () -> batch, () -> this);
+        return new ReservedFamilies(
+                () -> Optional.of(database), () -> batch, () -> this, () -> new IdempotencyKeys(database, batch));
     }
 
     @Override
