@@ -590,8 +590,8 @@ public final class ReplicaOptions {
         }
 
         /**
-         * Sets for how long a {@code RocksStateMachine} keeps events, in log time. Default: no limit. If {@link
-         * #feedRetentionBytes} is set too, events are dropped as soon as either limit is passed.
+         * Sets for how long the feed keeps events, in log time. Default: no limit. Events go earlier if they exceed {@link
+         * #feedRetentionBytes} on disk, or {@link #feedBytesMax} for a state in the heap. Set the same on all members.
          */
         public Builder feedRetention(Duration age) {
             feedRetention = Optional.of(bounded(age));

@@ -48,6 +48,11 @@ final class Backlog {
         holder = slowest;
     }
 
+    /** Returns the name of the slowest consumer, if there is any. */
+    Optional<String> slowest() {
+        return Optional.ofNullable(holder).map(Holder::name);
+    }
+
     /** Returns whether a consumer has not handled all events before this place. */
     boolean needs(Place end) {
         Holder slowest = holder;

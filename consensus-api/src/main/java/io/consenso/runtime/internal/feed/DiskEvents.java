@@ -16,17 +16,23 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps events in the database of the state. A block is one row, whose key is its end and its start, each as an index in
- * eight bytes and an ordinal in four. Blocks are dropped in <em>runs</em> of about a 32nd of all. The header of a snapshot
- * lists the runs, so dropping reads nothing. Apply lane only, unless a method says otherwise.
+ * eight bytes and an ordinal in four. The log times of its first and last event follow, except in the rows that release 0.7
+ * or an earlier one has written. Blocks are dropped in <em>runs</em> of about a 32nd of all. The header of a snapshot
+ * lists the runs, so dropping a run reads nothing. Apply lane only, unless a method says otherwise.
  */
 final class DiskEvents implements OlderEvents {
     private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
+    private static final int KEY_BYTES = 2 * PLACE_BYTES + 2 * Long.BYTES;
     private static final int RUNS = 32;
+
+    /** How much one call reads to drop a part of a run. */
+    private static final int TRIM_BYTES = 256 << 10;
 
     /**
      * From this many runs on, only its size ends a run, and not its age. Otherwise the list of runs would keep growing
@@ -39,6 +45,9 @@ final class DiskEvents implements OlderEvents {
     private final ArrayDeque<Run> runs = new ArrayDeque<>();
     private long bytes;
     private volatile @Nullable Place keptFrom;
+
+    /** Describes the first block once it has been read, so that it is not read again until it may go. */
+    private @Nullable Run firstBlock;
 
     /** Consecutive blocks, with the sum of their checksums. */
     record Run(Place end, long bytes, long checksum, long firstMillis, long lastMillis) {
@@ -72,11 +81,14 @@ final class DiskEvents implements OlderEvents {
 
     private void beginAt(Place start) {
         keptFrom = runs.isEmpty() ? null : start;
+        firstBlock = null;
     }
 
     @Override
     public void append(EventBlock block) {
-        byte[] key = put(put(ByteBuffer.allocate(2 * PLACE_BYTES), block.end()), block.start())
+        byte[] key = put(put(ByteBuffer.allocate(KEY_BYTES), block.end()), block.start())
+                .putLong(block.firstMillis())
+                .putLong(block.lastMillis())
                 .array();
         byte[] value = block.events().toArray();
         rows.append(Family.EVENTS, key, value);
@@ -104,6 +116,69 @@ final class DiskEvents implements OlderEvents {
         if (dropped > 0) {
             rows.deleteBelow(Family.EVENTS, removeRuns(dropped));
         }
+    }
+
+    /**
+     * A run usually spans at most a 32nd of the retention, and goes as a whole. Its first blocks go earlier for an exact drop,
+     * or if it is longer, as after the retention was shortened.
+     */
+    @Override
+    public long dropBefore(long keptMillis, boolean isExact, BiPredicate<Place, Long> mayGo) {
+        BiPredicate<Run, Long> isDue = (part, later) -> part.lastMillis() < keptMillis && mayGo.test(part.end(), later);
+        dropWhile(isDue);
+        long slackMillis = isExact ? 0 : runMillis;
+        if (oldestMillis() < keptMillis - slackMillis
+                && (firstBlock == null || isDue.test(firstBlock, bytes - firstBlock.bytes()))) {
+            trimFirstRun(isDue);
+        }
+        Run first = runs.peekFirst();
+        if (first == null) {
+            return Long.MAX_VALUE;
+        }
+        long partMillis = Math.min(first.lastMillis(), first.firstMillis() + slackMillis);
+        return Math.max(partMillis, firstBlock == null ? keptMillis : firstBlock.lastMillis());
+    }
+
+    /** Drops some of the blocks before the last one of the first run. */
+    private void trimFirstRun(BiPredicate<Run, Long> mayGo) {
+        Place before = Objects.requireNonNull(keptFrom);
+        Place start = before;
+        Run next = null;
+        for (Map.Entry<byte[], byte[]> row : rows.readAppended(Family.EVENTS, firstKeyBeyond(start), TRIM_BYTES)) {
+            Run run = runs.removeFirst();
+            Run block = blockOf(row, run);
+            boolean goes = block.end().isBefore(run.end()) && mayGo.test(block, bytes - block.bytes());
+            runs.addFirst(new Run(
+                    run.end(),
+                    run.bytes() - (goes ? block.bytes() : 0),
+                    run.checksum() - (goes ? block.checksum() : 0),
+                    block.firstMillis(),
+                    run.lastMillis()));
+            if (!goes) {
+                next = block;
+                break;
+            }
+            bytes -= block.bytes();
+            start = block.end();
+        }
+        if (before.isBefore(start)) {
+            beginAt(start);
+            rows.deleteBelow(Family.EVENTS, firstKeyBeyond(start));
+        }
+        firstBlock = next;
+    }
+
+    /** Describes the first block of a run. If its key has no times, it gets those of the run. The last block ends with the run. */
+    private static Run blockOf(Map.Entry<byte[], byte[]> row, Run run) {
+        ByteBuffer key = ByteBuffer.wrap(row.getKey());
+        Place end = new Place(key.getLong(), key.getInt());
+        boolean hasTimes = key.limit() == KEY_BYTES;
+        return new Run(
+                end,
+                row.getValue().length,
+                RowChecksum.of(row.getKey(), row.getValue()),
+                hasTimes ? key.getLong(2 * PLACE_BYTES) : run.firstMillis(),
+                hasTimes && end.isBefore(run.end()) ? key.getLong(2 * PLACE_BYTES + Long.BYTES) : run.lastMillis());
     }
 
     /**
@@ -157,8 +232,8 @@ final class DiskEvents implements OlderEvents {
         return (long) (bytes * rows.compressedFraction(Family.EVENTS));
     }
 
-    /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. */
-    long oldestMillis() {
+    @Override
+    public long oldestMillis() {
         return runs.isEmpty() ? Long.MAX_VALUE : runs.getFirst().firstMillis();
     }
 

@@ -45,6 +45,9 @@ final class EventStore implements HeaderReader.Events {
     /** Freeing space costs a compaction and a snapshot, so it waits for this much, and for an eighth of the limit. */
     private static final long FREED_BYTES_MIN = 256 << 10;
 
+    /** Without a retention by time, events are still kept apart by the hour, because a later start may set one. */
+    private static final long UNLIMITED_SPAN_MILLIS = Duration.ofHours(1).toMillis();
+
     private final String name;
     private final long heapBytesMax;
     private final RetentionBytes retention;
@@ -55,6 +58,7 @@ final class EventStore implements HeaderReader.Events {
     private final BooleanSupplier hasReaders;
     private final Overflow.FileSource files;
     private final Burst burst;
+    private volatile Runnable onBurstEnd = () -> {};
     private final Backlog backlog;
     private final SharedBytes.Account heap;
     private final long poolBytes;
@@ -103,9 +107,13 @@ final class EventStore implements HeaderReader.Events {
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
         this.files = files;
-        burst = new Burst(host, lane, this::dropUnusedOverflow);
+        burst = new Burst(host, lane, () -> {
+            dropUnusedOverflow();
+            onBurstEnd.run();
+        });
         backlog = new Backlog(name, host, options.consumerBacklogBytesMax());
-        kept = new KeptEvents(heapBytesMax);
+        kept = new KeptEvents(
+                heapBytesMax, retentionMillis == Long.MAX_VALUE ? UNLIMITED_SPAN_MILLIS : EventExpiry.PRECISION_MILLIS);
         heap = budget.heap().open();
         // A feed that is alone never spills.
         poolBytes = Math.max(budget.heapBytes(), 2 * heapBytesMax);
@@ -292,14 +300,12 @@ final class EventStore implements HeaderReader.Events {
     }
 
     void updateFigures() {
-        Overflow older = spilled();
         long keptBytes = kept.bytes() + olderBytes();
         // Most groups have no events, and so write nothing here.
         if (keptBytes != 0 || bytes != 0) {
             bytes = keptBytes;
-            long olderMillis =
-                    disk != null ? disk.oldestMillis() : older != null ? older.oldestMillis() : Long.MAX_VALUE;
-            oldestMillis = Math.min(kept.oldestMillis(), olderMillis);
+            OlderEvents first = older();
+            oldestMillis = Math.min(kept.oldestMillis(), first == null ? Long.MAX_VALUE : first.oldestMillis());
             heap.set(kept.bytes());
         }
     }
@@ -326,14 +332,15 @@ final class EventStore implements HeaderReader.Events {
         evict();
     }
 
-    /** Drops the events outside the heap that have passed the retention at this log time, or have no room. */
+    /** Drops the events that have passed the retention at this log time, and those outside the heap that have no room. */
     void dropExpired(long logMillis) {
+        dropOld(logMillis, false);
         DiskEvents older = disk;
         if (older == null) {
             dropSpilled(fittingBytes());
             return;
         }
-        dropBeyondRetention(older, logMillis);
+        dropBeyondSize(older);
         long fitting = fittingBytes();
         long freedMin = Math.max(FREED_BYTES_MIN, fitting / 8);
         if (older.bytes() - freedMin >= fitting
@@ -347,23 +354,50 @@ final class EventStore implements HeaderReader.Events {
         return retention.mayShorten(olderBytes() - FREED_BYTES_MIN);
     }
 
-    private void dropBeyondRetention(DiskEvents older, long logMillis) {
+    private void dropBeyondSize(DiskEvents older) {
         // Events that are on disk only because other feeds have taken the heap do not count.
-        if (retentionMillis == Long.MAX_VALUE && older.bytes() - displacedBytes <= retentionBytes) {
-            return;
+        if (older.bytes() - displacedBytes > retentionBytes) {
+            long extraBytes = burst.extraBytes();
+            older.dropWhile(
+                    (run, later) -> later - displacedBytes - extraBytes >= retentionBytes && mayDrop(run.end(), later));
         }
-        long extraBytes = burst.extraBytes();
-        long keptMillis = extraBytes > 0 ? Long.MIN_VALUE : logMillis - retentionMillis;
-        older.dropWhile(
-                (run, later) -> (run.lastMillis() < keptMillis || later - displacedBytes - extraBytes >= retentionBytes)
-                        && mayDrop(run.end(), later));
-        while (older.keptFrom() == null) {
+    }
+
+    /**
+     * Drops the events that have passed {@code feedRetention} at this log time; see {@link OlderEvents#dropBefore}. Returns
+     * the later log time at which more will go. That is {@link Long#MAX_VALUE} if a burst or a consumer holds the first ones.
+     */
+    long dropOld(long logMillis, boolean isExact) {
+        if (retentionMillis == Long.MAX_VALUE || isInBurst()) {
+            return Long.MAX_VALUE;
+        }
+        long keptMillis = logMillis - retentionMillis;
+        OlderEvents older = older();
+        long nextMillis = older == null ? Long.MAX_VALUE : older.dropBefore(keptMillis, isExact, this::mayDrop);
+        if (older == null || older.keptFrom() == null) {
             EventBlock oldest = kept.oldest();
-            if (oldest == null || oldest.lastMillis() >= keptMillis || !mayDrop(oldest.end(), 0)) {
-                break;
+            while (oldest != null && oldest.lastMillis() < keptMillis && mayDrop(oldest.end(), 0)) {
+                removeOldest();
+                oldest = kept.oldest();
             }
-            removeOldest();
+            nextMillis = oldest == null ? Long.MAX_VALUE : oldest.lastMillis();
         }
+        return nextMillis < keptMillis || nextMillis == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : nextMillis + retentionMillis + 1;
+    }
+
+    private @Nullable OlderEvents older() {
+        return disk != null ? disk : overflow;
+    }
+
+    boolean isInBurst() {
+        return burst.extraBytes() > 0;
+    }
+
+    /** Sets what runs, on another lane, when a burst no longer holds events. Any thread. */
+    void onBurstEnd(Runnable listener) {
+        onBurstEnd = listener;
     }
 
     private boolean mayDrop(Place end, long laterBytes) {
@@ -372,7 +406,7 @@ final class EventStore implements HeaderReader.Events {
 
     /** Any thread. */
     synchronized Found find(Place from, int pageBytes) {
-        OlderEvents older = disk != null ? disk : overflow;
+        OlderEvents older = older();
         Place olderFrom = older == null ? null : older.keptFrom();
         Place keptFrom = olderFrom == null ? kept.keptFrom() : olderFrom;
         if (!from.isBefore(kept.keptFrom())) {

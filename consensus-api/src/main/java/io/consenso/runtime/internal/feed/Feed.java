@@ -142,7 +142,7 @@ public final class Feed {
         return ancestors;
     }
 
-    /** Drops the events on disk that have passed the retention at this log time. Apply lane. */
+    /** Drops the events that have passed the retention at this log time. Apply lane. */
     public void dropExpired(long logMillis) {
         expiryMillis = logMillis;
         dropReleased();

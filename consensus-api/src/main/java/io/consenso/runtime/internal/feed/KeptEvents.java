@@ -15,11 +15,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The most recent events of a group, in the heap. They lie in segments whose written bytes never change, so readers and
  * snapshots share them without a copy. Not thread-safe.
+ *
+ * <p>Only a segment has times, and not its events. So a segment also ends after a span of log time. Otherwise each new event
+ * would keep the older ones of its segment beyond the retention.
  */
 final class KeptEvents {
     private static final int SEGMENT_BYTES_MAX = 32 << 10;
 
+    /** The objects of a segment. They count only if it ends before it is full, because it can then be very small. */
+    private static final int OVERHEAD_BYTES = 64;
+
     private final int segmentBytes;
+    private final long spanMillis;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>(1);
     private long bytes;
     private Place keptFrom = Place.after(0);
@@ -27,6 +34,7 @@ final class KeptEvents {
     private static final class Segment {
         private byte[] array = {};
         private int length;
+        private int heapBytes;
         private long lastIndex;
         private int lastOrdinal;
         private long firstMillis;
@@ -41,7 +49,8 @@ final class KeptEvents {
         }
     }
 
-    KeptEvents(long bytesMax) {
+    KeptEvents(long bytesMax, long spanMillis) {
+        this.spanMillis = spanMillis;
         segmentBytes = (int) Math.min(SEGMENT_BYTES_MAX, bytesMax / 8);
     }
 
@@ -67,20 +76,29 @@ final class KeptEvents {
     void add(long index, int ordinal, Bytes event, long millis) {
         int size = EventReader.encodedLength(index, ordinal, event);
         Segment last = segments.peekLast();
+        // A restored segment can have a longer span. All its events come with its last time, and stay together.
+        if (last != null && millis > last.lastMillis && millis - last.firstMillis > spanMillis) {
+            resize(last, last.length, OVERHEAD_BYTES);
+            last = null;
+        }
         if (last == null || last.length + size > segmentBytes) {
             last = new Segment();
             last.firstMillis = millis;
             segments.add(last);
         }
         if (last.length + size > last.array.length) {
-            int capacity = Math.max(last.length + size, Math.min(segmentBytes, 2 * last.array.length));
-            bytes += capacity - last.array.length;
-            last.array = Arrays.copyOf(last.array, capacity);
+            resize(last, Math.max(last.length + size, Math.min(segmentBytes, 2 * last.array.length)), 0);
         }
         last.length = EventReader.put(last.array, last.length, index, ordinal, event);
         last.lastIndex = index;
         last.lastOrdinal = ordinal;
         last.lastMillis = Math.max(last.lastMillis, millis);
+    }
+
+    private void resize(Segment segment, int capacity, int overheadBytes) {
+        bytes += capacity + overheadBytes - segment.heapBytes;
+        segment.heapBytes = capacity + overheadBytes;
+        segment.array = Arrays.copyOf(segment.array, capacity);
     }
 
     /** Returns the first segment, or null if there is none. */
@@ -94,25 +112,24 @@ final class KeptEvents {
 
     void removeOldest() {
         Segment oldest = segments.remove();
-        bytes -= oldest.array.length;
+        bytes -= oldest.heapBytes;
         keptFrom = oldest.end();
     }
 
     /** Returns the segments from the one with the first event after this place on, until they exceed the size. */
     List<Bytes> from(Place place, int size) {
-        if (segments.isEmpty() || !place.isBefore(segments.getLast().end())) {
-            return List.of();
+        // From the end, because most readers keep up, and a quiet feed has many small segments.
+        ArrayDeque<Segment> later = new ArrayDeque<>();
+        for (var newestFirst = segments.descendingIterator(); newestFirst.hasNext(); ) {
+            Segment segment = newestFirst.next();
+            if (!place.isBefore(segment.end())) {
+                break;
+            }
+            later.addFirst(segment);
         }
         List<Bytes> found = new ArrayList<>();
-        long total = 0;
-        for (Segment segment : segments) {
-            if (place.isBefore(segment.end())) {
-                found.add(segment.written());
-                total += segment.length;
-                if (total >= size) {
-                    break;
-                }
-            }
+        for (long total = 0; !later.isEmpty() && (found.isEmpty() || total < size); total += later.remove().length) {
+            found.add(later.getFirst().written());
         }
         return found;
     }

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.feed;
 
 import io.consenso.Bytes;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The events that directly precede the {@link KeptEvents}. The apply lane appends, and any thread reads. */
@@ -17,6 +18,18 @@ interface OlderEvents {
     /** Returns the first place after which no event is missing, or null if there are none. Never waits for the disk. */
     @Nullable
     Place keptFrom();
+
+    /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. */
+    long oldestMillis();
+
+    /**
+     * Drops the first events that are older than this log time, as far as they are stored apart from later ones. Returns the
+     * time of the last event that must be old before a further call can drop anything, or {@link Long#MAX_VALUE}.
+     *
+     * @param isExact false if old events may stay a little longer, so that they can go in large parts
+     * @param mayGo tests the end of the events to drop, and the size of the later ones
+     */
+    long dropBefore(long keptMillis, boolean isExact, BiPredicate<Place, Long> mayGo);
 
     /**
      * Returns consecutive events that begin at this place or earlier, and reach beyond it; about this size, if there are so

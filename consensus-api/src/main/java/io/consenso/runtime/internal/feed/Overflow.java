@@ -35,6 +35,9 @@ final class Overflow implements OlderEvents {
     private static final int UNWRITTEN_BYTES_MAX = 256 << 10;
     private static final long FILE_BYTES_MIN = 16 << 20;
 
+    /** From this many chunks on, only its size ends a chunk, and not its span of time, because each chunk takes heap. */
+    private static final int TIMED_CHUNKS_MAX = 1_024;
+
     private final String name;
     private final LongSupplier bytesMax;
     private final FileSource source;
@@ -145,7 +148,9 @@ final class Overflow implements OlderEvents {
         Chunk last = chunksByEnd.isEmpty() ? null : chunksByEnd.lastEntry().getValue();
         boolean extendsLast = last != null
                 && last.file().equals(target)
-                && last.length() + block.events().length() <= CHUNK_BYTES;
+                && last.length() + block.events().length() <= CHUNK_BYTES
+                && (block.lastMillis() - last.firstMillis() <= EventExpiry.PRECISION_MILLIS
+                        || chunksByEnd.size() >= TIMED_CHUNKS_MAX);
         Chunk written = target.append(block, extendsLast ? last : null);
         if (extendsLast) {
             chunksByEnd.pollLastEntry();
@@ -177,6 +182,18 @@ final class Overflow implements OlderEvents {
         publishStart();
     }
 
+    @Override
+    public synchronized long dropBefore(long keptMillis, boolean isExact, BiPredicate<Place, Long> mayGo) {
+        dropWhile((end, laterBytes) -> endOfFirstChunk() < keptMillis && mayGo.test(end, laterBytes));
+        return endOfFirstChunk();
+    }
+
+    private long endOfFirstChunk() {
+        return chunksByEnd.isEmpty()
+                ? Long.MAX_VALUE
+                : chunksByEnd.firstEntry().getValue().lastMillis();
+    }
+
     private void publishStart() {
         Chunk first = chunksByEnd.isEmpty() ? null : chunksByEnd.firstEntry().getValue();
         keptFrom = first != null
@@ -194,8 +211,9 @@ final class Overflow implements OlderEvents {
         return writtenBytes;
     }
 
-    /** Returns the log time of the first written event, or {@link Long#MAX_VALUE}. */
-    long oldestMillis() {
+    /** Only the written events count. */
+    @Override
+    public long oldestMillis() {
         return oldestMillis;
     }
 

@@ -163,7 +163,7 @@ record ConsensoProperties(
      * @param autoRaiseVersion Whether the version of a group rises as soon as all members support it. If false, it waits for consenso raise-version.
      * @param libraryVersion Newest version of Consenso's formats that this member accepts. By default, the newest of this build.
      * @param replyAfterSeal Whether a reply waits until the log also has its outcome, which takes a second round. The same on all members.
-     * @param feedRetention How long a state machine in RocksDB keeps events. By default, for any time.
+     * @param feedRetention How long the feed keeps events. By default, for any time.
      * @param feedRetentionBytes How much of its events a state machine in RocksDB keeps on disk. By default 1 GB or less on a small volume, or any size if feed-retention is set.
      * @param consumerBacklogBytesMax How much of its events it keeps for a named consumer that is behind, even beyond the retention.
      */
