@@ -108,13 +108,14 @@ public interface GroupAdmin {
     /**
      * Removes all commands that were acknowledged before this call, and all data that they have deleted or overwritten, from
      * the files of all members. Later backups and archived snapshots do not contain them either. The future completes with
-     * the last erased entry of the log. The events that a feed retains stay, and so do the archive and earlier backups.
+     * the last erased entry of the log. Idempotency keys and events go too if they had expired before this call. Those that
+     * have not expired stay, and so do the archive and earlier backups.
      *
      * <p>Commands continue meanwhile. Each member rewrites its state, which takes time and as much free space as the state.
      * Of the states in files, only a {@code RocksStateMachine} can be erased.
      *
      * <p>The call is refused while the members change, or if one does not answer or has an older release. If a member fails
-     * later, so does the future, with {@link ConsensusException.OutcomeUnknown}. The message names these members. It is
+     * later, or must keep expired data, so does the future, with {@link ConsensusException.OutcomeUnknown}. The message names these members. It is
      * always safe to repeat the call.
      */
     default CompletableFuture<Long> eraseDeleted() {

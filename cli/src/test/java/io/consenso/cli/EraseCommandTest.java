@@ -9,16 +9,20 @@ import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
+import io.consenso.ConsensusException.Rejected;
 import io.consenso.GroupAdmin;
 import io.consenso.GroupCalls;
 import io.consenso.PeerId;
 import io.consenso.Schema;
+import io.consenso.StateMachine;
+import io.consenso.TypedStateMachine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Host;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
@@ -29,6 +33,7 @@ import io.consenso.storage.rocksdb.state.Tables;
 import io.consenso.tests.fixtures.FreePorts;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
@@ -42,10 +47,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +71,9 @@ final class EraseCommandTest {
     private static final List<String> PLACES =
             List.of("command", "key", "value", "index", "range", "stale", "blob", "timer", "alarm", "reply");
 
+    /** These texts are in idempotency keys and events, which expire. */
+    private static final List<String> EXPIRING = List.of("token", "answer", "refusal", "event");
+
     @TempDir
     Path work;
 
@@ -71,6 +82,8 @@ final class EraseCommandTest {
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Map<String, Replica> replicas = new TreeMap<>();
     private EngineFactory<?> engine = Raft.engine();
+    private volatile long clockAheadMillis;
+    private Supplier<StateMachine> machine = People::new;
     private final ReplicaOptions.Builder options = ReplicaOptions.builder();
 
     private static final class People extends RocksStateMachine<String, Bytes, String, Bytes> {
@@ -113,15 +126,91 @@ final class EraseCommandTest {
         }
     }
 
+    /** A command is a verb and a text. Those that begin with {@code keyed} have the third word as their idempotency key. */
+    private static final class Orders extends RocksStateMachine<String, Bytes, String, String> {
+        static final Schema<String, Bytes, String, String> SCHEMA =
+                Schema.of(Codec.UTF8, Codec.UTF8).withEvents(Codec.UTF8);
+
+        Orders() {
+            super(SCHEMA);
+        }
+
+        @Override
+        protected Optional<String> idempotencyKey(String command, int version) {
+            return command.startsWith("keyed") ? Optional.of(command.split(" ", -1)[2]) : Optional.empty();
+        }
+
+        @Override
+        protected String apply(String command, Tables tables, CommandContext<String, String> context) {
+            return run(command, context);
+        }
+
+        static String run(String command, CommandContext<String, String> context) {
+            String[] words = command.split(" ", -1);
+            if (words[0].equals("keyed-refusal")) {
+                throw new Rejected(words[1]);
+            } else if (words[0].equals("emit")) {
+                context.emit(words[1]);
+            }
+            return words[1];
+        }
+    }
+
+    private static final class OrdersInHeap extends TypedStateMachine<String, Bytes, String, String> {
+        OrdersInHeap() {
+            super(Orders.SCHEMA);
+        }
+
+        @Override
+        protected String apply(String command, CommandContext<String, String> context) {
+            return Orders.run(command, context);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.write(1);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            in.skipNBytes(1);
+        }
+    }
+
+    /** The host of all nodes, with a wall clock that a test can move ahead. */
+    private final class JumpingClock implements Host {
+        @Override
+        public long nanoTime() {
+            return Host.system().nanoTime();
+        }
+
+        @Override
+        public long wallMillis() {
+            return Host.system().wallMillis() + clockAheadMillis;
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return Host.system().random();
+        }
+
+        @Override
+        public Lane lane(String name) {
+            return Host.system().lane(name);
+        }
+    }
+
     EraseCommandTest() {
-        PLACES.forEach(place -> secrets.put(place, UUID.randomUUID().toString().replace("-", "")));
+        Stream.concat(PLACES.stream(), EXPIRING.stream())
+                .forEach(
+                        place -> secrets.put(place, UUID.randomUUID().toString().replace("-", "")));
     }
 
     /** Runs commands, in which {@code $place} stands for the text of that place. */
     private void run(GroupCalls group, String... commands) {
         for (String command : commands) {
             String filled = command;
-            for (String place : PLACES) {
+            for (String place : secrets.keySet()) {
                 filled = filled.replace("$" + place, secrets.get(place));
             }
             group.propose(Bytes.ofUtf8(filled)).join();
@@ -181,11 +270,14 @@ final class EraseCommandTest {
         PeerId self = PeerId.of(id);
         // A small journal, so that its files are used again and entries move to RocksDB.
         RocksOptions small = RocksOptions.builder().journalBytesMax(1 << 20).build();
-        Node node = Node.start(NettyTransport.bind(self, peers), RocksStorage.at(work.resolve("data/" + id), small));
+        Node node = Node.start(
+                NettyTransport.bind(self, peers),
+                RocksStorage.at(work.resolve("data/" + id), small),
+                new JumpingClock());
         nodes.put(id, node);
         Replica.Builder builder = node.replica("people")
                 .engine(engine)
-                .stateMachine(new People())
+                .stateMachine(machine.get())
                 .options(options.servesClients(true)
                         .requestTimeout(LONG)
                         .archive(work.resolve("archive").toString())
@@ -282,6 +374,70 @@ final class EraseCommandTest {
         start("b");
         start("c");
         assertThat(get(start("a"), "count")).isEqualTo(Integer.toString(written));
+    }
+
+    @Test
+    void noFileContainsAKeyThatHadExpiredBehindABacklog() throws Exception {
+        machine = Orders::new;
+        Replica a = startGroup();
+        for (int round = 0; round < 20; round++) {
+            String prefix = "keyed x " + round + "-";
+            IntStream.range(0, 5_000)
+                    .mapToObj(number -> a.propose(Bytes.ofUtf8(prefix + number)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        run(a, "keyed x $token", "keyed $answer reply");
+        assertThatThrownBy(() -> run(a, "keyed-refusal $refusal rejection")).hasCauseInstanceOf(Rejected.class);
+        a.checkpoint().join();
+        assertThat(search(work.resolve("data/a"), ".sst")).containsKeys("token", "answer", "refusal");
+
+        // The log time stands still, so all keys expire with the first entry after the jump.
+        clockAheadMillis = Duration.ofDays(2).toMillis();
+
+        assertErased();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noFileContainsAnEventThatHadExpiredBeforeLaterOnes(boolean isOnDisk) throws Exception {
+        machine = isOnDisk ? Orders::new : OrdersInHeap::new;
+        options.feedRetention(Duration.ofDays(32)).feedBytesMax(isOnDisk ? 1_000 : 1 << 20);
+        Replica a = startGroup();
+        IntStream.range(0, 200).forEach(number -> run(a, "emit " + "x".repeat(500)));
+        run(a, "emit $event");
+        clockAheadMillis = Duration.ofHours(1).toMillis();
+        run(a, "emit $value");
+        IntStream.range(0, 20).forEach(number -> run(a, "emit " + "y".repeat(100)));
+        a.checkpoint().join();
+        assertThat(search(work.resolve("data/a"), isOnDisk ? ".sst" : "")).containsKeys("event", "value");
+
+        clockAheadMillis = Duration.ofDays(32).plusMinutes(30).toMillis();
+        consenso(0, "erase-deleted");
+
+        consenso(0, "backup", work.resolve("data/backup").toString());
+        assertThat(search(work.resolve("data"))).containsOnlyKeys("value");
+        assertThat(search(work.resolve("data/backup"))).containsOnlyKeys("value");
+    }
+
+    /** The seal of a command repeats a short reply, and comes in a later entry. */
+    @Test
+    void noFileContainsTheReplyOfTheLastCommand() throws Exception {
+        machine = OrdersInHeap::new;
+        Replica a = startGroup();
+        run(a, "echo first");
+        a.admin().eraseDeleted().join();
+
+        run(a, "echo $answer");
+        a.admin().eraseDeleted().join();
+
+        assertThat(search(work.resolve("data"))).isEmpty();
+    }
+
+    private void assertErased() throws IOException {
+        assertThat(consenso(0, "erase-deleted")).startsWith("all members have erased");
+        consenso(0, "backup", work.resolve("data/backup").toString());
+        assertThat(search(work.resolve("data"))).isEmpty();
     }
 
     @Test

@@ -56,7 +56,7 @@ public final class HistoryFence extends LoopTask {
         super(loop);
         this.log = log;
         handshake = bootstrap.formation().joinHandshake();
-        holds = Stream.of(Holds.Scope.PROPOSALS, Holds.Scope.READ_INDEX, Holds.Scope.LEASE_READS)
+        holds = Stream.of(Holds.Scope.PROPOSALS, Holds.Scope.EXPIRY, Holds.Scope.READ_INDEX, Holds.Scope.LEASE_READS)
                 .map(scope -> loop.holds().create("the check for a take-over", scope))
                 .toList();
     }

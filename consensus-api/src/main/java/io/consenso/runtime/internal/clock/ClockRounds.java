@@ -60,6 +60,7 @@ public final class ClockRounds extends LoopTask {
     private final GroupClock clock;
     private final ClockAdvice advice;
     private final Holds.Hold unchecked;
+    private final Holds.Hold uncheckedExpiry;
     private @Nullable Alarm alarm;
 
     /** The pause between two questions, and the wait for further answers after a quorum. */
@@ -103,6 +104,7 @@ public final class ClockRounds extends LoopTask {
         clock = new GroupClock(context.node().host(), loop.appliedState().position());
         advice = new ClockAdvice(context, clock);
         unchecked = loop.holds().create("a comparison of the clocks", Holds.Scope.PROPOSALS);
+        uncheckedExpiry = loop.holds().create("a comparison of the clocks", Holds.Scope.EXPIRY);
         waitNanos = loop.setup().timeoutNanos() / 4;
         answerNanosMax = Math.max(ANSWER_NANOS_MIN, 4 * loop.setup().timeoutNanos());
         fields.takeTimeFrom(() -> checkedMillis);
@@ -155,6 +157,7 @@ public final class ClockRounds extends LoopTask {
             ask(progress.membership(), nowNanos);
         }
         unchecked.set(isLeader && !isChecked());
+        uncheckedExpiry.set(unchecked.isTaken());
     }
 
     private void readClock(long nowNanos) {

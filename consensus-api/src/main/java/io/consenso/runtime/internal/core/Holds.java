@@ -24,6 +24,8 @@ public final class Holds {
         ADMISSION,
         /** The leader proposes no commands. Only entries that complete work or free space pass. */
         PROPOSALS,
+        /** The leader logs no entry that lets data expire on a full disk. Such an entry passes {@link #PROPOSALS}. */
+        EXPIRY,
         /** The leader begins no entry with commands. Commands that are in an entry already go on. */
         COMMANDS,
         /** Committed entries are not applied, and queries wait. */
@@ -104,6 +106,7 @@ public final class Holds {
         long now = host.nanoTime();
         return taken.stream()
                 .filter(hold -> hold.scope != Scope.LEASE_READS && hold.scope != Scope.READ_INDEX)
+                .filter(hold -> hold.scope != Scope.EXPIRY)
                 .filter(hold -> now - hold.sinceNanos >= nanosMin)
                 .filter(hold -> !List.of(ignored).contains(hold.scope))
                 .map(hold -> hold.name)

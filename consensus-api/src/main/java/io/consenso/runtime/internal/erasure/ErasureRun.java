@@ -10,13 +10,15 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the steps of one erasure in their order, and repeats each until it is done. */
+/** Runs the steps of one erasure in their order, and repeats each until it is done or no longer advances. */
 final class ErasureRun {
-    private static final Duration STEP_TIME_MAX = Duration.ofMinutes(10);
+    private static final Duration STALL_MAX = Duration.ofMinutes(10);
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
     private static final long APPLY_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -26,21 +28,23 @@ final class ErasureRun {
     /** Further steps may be added by a step. */
     final Deque<Step> steps = new ArrayDeque<>();
 
+    /** Describes the expired data that this run could not remove. The run then fails after its last step. */
+    final List<String> remains = new ArrayList<>();
+
     final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    private final Host host;
     private final Host.Lane lane;
     private final StateRestore apply;
-    private long stepBeganNanos;
+    private final Stall stall;
     private volatile @Nullable String spoilt;
 
     ErasureRun(long number, long index, ReplicaContext context, StateRestore apply) {
         this.number = number;
         this.index = index;
         this.apply = apply;
-        host = context.node().host();
+        Host host = context.node().host();
         lane = host.lane(context.name() + "-erasure");
-        stepBeganNanos = host.nanoTime();
+        stall = new Stall(host, STALL_MAX.toNanos());
     }
 
     void start() {
@@ -63,6 +67,9 @@ final class ErasureRun {
     private void next() {
         Step step = spoilt == null ? steps.poll() : null;
         if (step == null) {
+            if (spoilt == null && !remains.isEmpty()) {
+                spoil("it has erased the rest, but keeps " + String.join(", and ", remains));
+            }
             ended.complete(true);
             lane.close();
         } else if (step.isOnApplyLane()) {
@@ -81,12 +88,13 @@ final class ErasureRun {
         try {
             requireValid();
             if (step.attempt().run()) {
-                stepBeganNanos = host.nanoTime();
-            } else if (host.nanoTime() - stepBeganNanos < STEP_TIME_MAX.toNanos()) {
+                stall.reset();
+            } else if (stall.isTooLong(step.progress().getAsLong())) {
+                spoil("it is still " + step.activity() + " after " + STALL_MAX.toMinutes()
+                        + " minutes without progress");
+            } else {
                 steps.addFirst(step);
                 pauseNanos = step.isOnApplyLane() ? APPLY_PAUSE_NANOS : PAUSE_NANOS;
-            } else {
-                spoil("it is still " + step.activity() + " after " + STEP_TIME_MAX.toMinutes() + " minutes");
             }
         } catch (Throwable t) {
             spoil("it has failed while " + step.activity() + ": " + ForeignText.reason(t));

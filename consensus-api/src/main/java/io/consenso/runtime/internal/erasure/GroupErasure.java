@@ -12,6 +12,7 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.EraseReply;
 import io.consenso.runtime.proto.EraseRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
  *
  * <ol>
  *   <li>Each member applies all acknowledged commands. So none needs a snapshot when the others drop these entries.
+ *       If keys or events can expire, the leader also advances the log time.
  *   <li>Each member erases its files.
  *   <li>Each member confirms that. One that was quick may have fetched the old files of a slower one meanwhile.
  * </ol>
@@ -67,6 +69,7 @@ public final class GroupErasure {
     }
 
     private CompletableFuture<Long> erase(Membership members, Map<PeerId, EraseReply> prepared) {
+        requireExpiry(prepared);
         long index = prepared.values().stream()
                 .filter(EraseReply::hasAppliedIndex)
                 .mapToLong(EraseReply::getAppliedIndex)
@@ -87,6 +90,26 @@ public final class GroupErasure {
                     }
                     return index;
                 });
+    }
+
+    /** Refuses the erasure if a member could keep expired keys or events without noticing it. */
+    private static void requireExpiry(Map<PeerId, EraseReply> prepared) {
+        if (prepared.values().stream().noneMatch(EraseReply::getHasExpiringData)) {
+            return;
+        }
+        List<PeerId> old = prepared.entrySet().stream()
+                .filter(each ->
+                        each.getValue().hasAppliedIndex() && !each.getValue().hasHasExpiringData())
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+        if (!old.isEmpty()) {
+            throw new ConsensusException.ChangeRefused("nothing is erased, because the release of " + old
+                    + " would keep expired idempotency keys and events; upgrade these members first");
+        } else if (prepared.values().stream().noneMatch(EraseReply::getHasAdvancedTime)) {
+            throw new ConsensusException.ChangeRefused("nothing is erased, because the leader has changed, or lacks the"
+                    + " feedRetention of other members; repeat the call when all have the same options");
+        }
     }
 
     private static ConsensusException incomplete(String problems) {

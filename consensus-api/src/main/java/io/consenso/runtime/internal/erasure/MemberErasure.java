@@ -5,17 +5,21 @@ package io.consenso.runtime.internal.erasure;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
+import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Version;
 import io.consenso.internal.disk.ErasableState;
 import io.consenso.internal.disk.ErasableState.Step;
 import io.consenso.internal.disk.ReservedRows;
+import io.consenso.internal.metrics.Metric;
 import io.consenso.runtime.internal.core.apply.StatePart;
 import io.consenso.runtime.internal.core.apply.StateRestore;
+import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.files.Leftovers;
 import io.consenso.runtime.internal.history.archive.Archiver;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.outcome.divergence.Seals;
 import io.consenso.runtime.internal.snapshot.CompactionReason;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.timer.GroupTimers;
@@ -34,7 +38,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the files of this member for a {@link GroupErasure}: rewrites the state, takes a snapshot, drops the log up to an
+ * Erases the files of this member for a {@link GroupErasure}: awaits the {@link ExpiredData}, rewrites the state, takes a snapshot, drops the log up to an
  * entry, and lets the storage remove what it has kept. Each step is safe on its own, so a crash only ends the run.
  * Thread-safe.
  */
@@ -46,6 +50,8 @@ public final class MemberErasure implements StatePart {
     private final StateRestore apply;
     private final Snapshots snapshots;
     private final GroupTimers timers;
+    private final ExpiredData expired;
+    private final Seals seals;
     private final Supplier<Optional<Archiver>> archiver;
     private final Supplier<Optional<String>> difference;
 
@@ -60,12 +66,16 @@ public final class MemberErasure implements StatePart {
             StateRestore apply,
             Snapshots snapshots,
             GroupTimers timers,
+            ExpiredData expired,
+            Seals seals,
             Supplier<Optional<Archiver>> archiver,
             Supplier<Optional<String>> difference) {
         this.loop = loop;
         this.apply = apply;
         this.snapshots = snapshots;
         this.timers = timers;
+        this.expired = expired;
+        this.seals = seals;
         this.archiver = archiver;
         this.difference = difference;
         context = loop.context();
@@ -78,11 +88,13 @@ public final class MemberErasure implements StatePart {
             EraseReply.Builder reply = EraseReply.newBuilder().setRun(nextNumber());
             return hasState()
                     ? barrier.get()
-                            .thenApply(passed ->
-                                    reply.setAppliedIndex(apply.appliedIndex()).build())
+                            .thenCompose(passed -> awaitSeal(barrier))
+                            .thenCompose(passed -> expired.prepare(reply))
+                            .thenApply(prepared -> prepared.setAppliedIndex(apply.appliedIndex())
+                                    .build())
                     : CompletableFuture.completedFuture(reply.build());
         }
-        ErasureRun run = runFor(request);
+        ErasureRun run = runFor(request, barrier);
         if (run.number == request.getRun() && run.ended.isDone()) {
             run.requireValid();
             requireSound();
@@ -94,6 +106,34 @@ public final class MemberErasure implements StatePart {
         context.callbacks()
                 .at(context.host().nanoTime() + ANSWER_NANOS, () -> later.complete(EraseReply.getDefaultInstance()));
         return later;
+    }
+
+    /**
+     * Waits until the applied commands have their seal. A seal repeats short replies in a later entry, which the erasure must
+     * drop too. A follower can wait in vain, if the leader has started from a snapshot and so lacks the outcomes. So only the
+     * leader insists on the seal. The barrier at the end gives a follower what the leader has logged meanwhile.
+     */
+    private CompletableFuture<?> awaitSeal(Supplier<CompletableFuture<?>> barrier) {
+        var result = new CompletableFuture<Boolean>();
+        long untilNanos =
+                context.host().nanoTime() + context.options().requestTimeout().toNanos() / 2;
+        pollSeal(apply.appliedIndex(), untilNanos, result);
+        return result.thenCompose(isSealed -> {
+            require(
+                    isSealed || loop.reportedProgress().role() != Role.LEADER,
+                    "it cannot log the seal of the last commands");
+            return barrier.get();
+        });
+    }
+
+    private void pollSeal(long index, long untilNanos, CompletableFuture<Boolean> result) {
+        boolean isSealed = apply.hasFinished(index) && !seals.hasUnsealedUpTo(index);
+        long now = context.host().nanoTime();
+        if (isSealed || now - untilNanos >= 0) {
+            result.complete(isSealed);
+        } else {
+            context.callbacks().at(now + LoopTask.POLL_NANOS, () -> pollSeal(index, untilNanos, result));
+        }
     }
 
     private boolean hasState() {
@@ -108,7 +148,7 @@ public final class MemberErasure implements StatePart {
     }
 
     /** Returns the requested run, or an earlier one that must end first. */
-    private synchronized ErasureRun runFor(EraseRequest request) {
+    private synchronized ErasureRun runFor(EraseRequest request, Supplier<CompletableFuture<?>> barrier) {
         ErasureRun run = last;
         boolean isNext = request.getRun() == nextNumber;
         if (run != null
@@ -119,7 +159,7 @@ public final class MemberErasure implements StatePart {
         nextNumber = 0;
         run = new ErasureRun(request.getRun(), request.getIndex(), context, apply);
         last = run;
-        plan(run);
+        plan(run, barrier);
         run.start();
         return run;
     }
@@ -148,13 +188,26 @@ public final class MemberErasure implements StatePart {
         }
     }
 
-    private void plan(ErasureRun run) {
+    private void plan(ErasureRun run, Supplier<CompletableFuture<?>> barrier) {
         if (!hasState()) {
             run.steps.add(eraseStorage());
             return;
         }
+        run.steps.add(once("asking for the time of the group", false, () -> {
+            // The leader may have advanced the log time after the first answer of this member.
+            CompletableFuture<?> passed = expired.mayExist() ? barrier.get() : CompletableFuture.completedFuture(true);
+            run.steps.add(new Step("applying the log", false, passed::isDone));
+            run.steps.add(once("looking for expired data", true, () -> {
+                passed.join();
+                require(apply.appliedIndex() >= run.index, "it lacks entry " + run.index);
+                run.steps.addAll(expired.steps(run.remains::add));
+                planState(run);
+            }));
+        }));
+    }
+
+    private void planState(ErasureRun run) {
         run.steps.add(once("preparing the state", true, () -> {
-            require(apply.appliedIndex() >= run.index, "it lacks entry " + run.index);
             // The replies go as late as possible, because a client may still ask for one.
             Runnable forgetReplies = apply.markReplies();
             run.steps.addAll(stepsOfState());
@@ -182,10 +235,19 @@ public final class MemberErasure implements StatePart {
     private void planAfterState(ErasureRun run) throws IOException {
         requireSound();
         Optional<Leftovers> leftovers = snapshots.store().leftovers();
-        CompletableFuture<SnapshotMeta> taken = snapshots.checkpoint();
+        CompletableFuture<SnapshotMeta> taken = snapshots.checkpointWithoutDeadline();
         run.steps.add(new Step(
-                "taking a snapshot", false, () -> taken.isDone() && taken.join().index() >= run.index));
-        run.steps.add(new Step("dropping the log, which waits for an archive", false, () -> tryDropLog(run.index)));
+                "taking a snapshot",
+                false,
+                () -> taken.isDone() && taken.join().index() >= run.index,
+                snapshots.writer()::progress));
+        run.steps.add(new Step(
+                "dropping the log, which waits for an archive",
+                false,
+                () -> tryDropLog(run.index),
+                () -> archiver.get()
+                        .map(known -> (long) known.read(Metric.ARCHIVE_INDEX))
+                        .orElse(0L)));
         run.steps.add(new Step(
                 "ending the upload of an old snapshot",
                 false,

@@ -2,17 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Entry;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Tells one replica whether it has disk space. Usually the {@link SpaceReserve} of its node decides that. But the work that
- * moves data away from full disks must go on, so two kinds of groups may use the reserve:
+ * moves data away from full disks must go on, so the reserve is open in three cases:
  *
  * <ul>
  *   <li>A group that is {@linkplain SpaceReserve#exempt exempt} always has space.
  *   <li>A group that refuses commands and should get other voters stores the commands that its leader already has, because
  *       the change of the members comes after them in the log. All such groups of a node share 4 MiB.
+ *   <li>Any group stores the entries that let its keys and events expire, while its state has room for the deletions.
  * </ul>
  *
  * <p>Thread-safe, unless a method says otherwise.
@@ -23,6 +26,7 @@ public final class GroupSpace {
     private volatile boolean wantsOtherVoters;
     private volatile boolean isRefusing;
     private volatile boolean hasStateOnDisk;
+    private volatile BooleanSupplier hasRoomForDeletions = () -> true;
 
     // The admitted entries that may not be applied yet: the older ones end at olderIndex, the newer ones at newerIndex.
     // Loop lane.
@@ -46,6 +50,16 @@ public final class GroupSpace {
         return reserve.isFull() && !isExempt && !(wantsOtherVoters && isRefusing && reserve.hasRoomForMoves());
     }
 
+    /** Returns whether this replica stores an entry for which {@link EntryCodec#isExpiry} holds. */
+    public boolean allowsExpiry() {
+        return hasRoomForDeletions.getAsBoolean();
+    }
+
+    /** Sets what {@link #allowsExpiry} asks. It must be quick, and work on any thread. */
+    public void allowExpiryWhile(BooleanSupplier hasRoom) {
+        hasRoomForDeletions = hasRoom;
+    }
+
     /** Returns whether this replica may fetch a snapshot. */
     public boolean allowsFetch() {
         return !reserve.isFull() || isExempt;
@@ -56,7 +70,7 @@ public final class GroupSpace {
      * elect a leader and change the members. Loop lane.
      */
     public boolean tryAdmit(List<Entry> entries) {
-        if (!reserve.isFull() || entries.stream().noneMatch(GroupSpace::hasCommands)) {
+        if (!reserve.isFull() || entries.stream().noneMatch(this::needsSpace)) {
             return true;
         } else if (isFull()) {
             return false;
@@ -93,8 +107,9 @@ public final class GroupSpace {
         hasStateOnDisk = isOnDisk;
     }
 
-    private static boolean hasCommands(Entry entry) {
-        return entry.kind() == Entry.Kind.COMMANDS || entry.kind() == Entry.Kind.OMITTED;
+    private boolean needsSpace(Entry entry) {
+        boolean mayHaveCommands = entry.kind() == Entry.Kind.COMMANDS || entry.kind() == Entry.Kind.OMITTED;
+        return mayHaveCommands && !(EntryCodec.isExpiry(entry) && allowsExpiry());
     }
 
     public void setWantsOtherVoters(boolean wants) {

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.ForeignText;
 import io.consenso.Status;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.Log;
@@ -47,6 +48,12 @@ public final class LogLane {
     record Write(GroupBatch batch, Runnable onDurable, Consumer<Throwable> onFailure) {
         long bytes() {
             return Entry.sizeOf(batch.batch().entries());
+        }
+
+        /** Expiry can go on for hours, and must not use up the writes that a full disk grants to other work. */
+        boolean isOnlyExpiry() {
+            List<Entry> entries = batch.batch().entries();
+            return !entries.isEmpty() && entries.stream().allMatch(EntryCodec::isExpiry);
         }
     }
 
@@ -265,7 +272,7 @@ public final class LogLane {
         for (Write write : writes) {
             bytes += write.bytes();
         }
-        if (space.isLow()) {
+        if (space.isLow() && !writes.stream().allMatch(Write::isOnlyExpiry)) {
             space.written(bytes);
         }
         space.measureAfter(bytes, storage.stateDisk());

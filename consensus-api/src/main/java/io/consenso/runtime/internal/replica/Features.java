@@ -12,7 +12,10 @@ import io.consenso.runtime.internal.core.loop.CurrentEngine;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.ReplicaLoop;
 import io.consenso.runtime.internal.effects.StateEffects;
+import io.consenso.runtime.internal.erasure.ExpiredData;
 import io.consenso.runtime.internal.erasure.MemberErasure;
+import io.consenso.runtime.internal.expiry.Expiry;
+import io.consenso.runtime.internal.expiry.ExpiryEntries;
 import io.consenso.runtime.internal.feed.ConsumerProposals;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.files.LiveDirectory;
@@ -70,6 +73,7 @@ final class Features {
     final DigestComparison digests;
     final DivergenceGuard guard;
     final StateEffects effects;
+    final Expiry expiry;
     final Migrations migrations;
     final CheckRequests checks;
     final Snapshots snapshots;
@@ -89,6 +93,7 @@ final class Features {
     private final ApplyLane apply;
     private final IntactSnapshots store;
     private final StateCheck check;
+    private final ExpiryEntries expiryEntries;
     private final HistoryFence fence;
     private Optional<Archiver> archiver = Optional.empty();
 
@@ -113,6 +118,8 @@ final class Features {
                 apply,
                 outcomes,
                 new GroupTimers(loop, apply, loop.batcher().fields(), clocks));
+        expiryEntries = new ExpiryEntries(loop, clocks.clock());
+        expiry = new Expiry(context, apply, outcomes, effects.feed(), expiryEntries);
         check = new StateCheck(loop, apply, digests, effects);
         checks = new CheckRequests(loop, check);
         try {
@@ -128,7 +135,15 @@ final class Features {
                     outcomes,
                     check,
                     effects.feed().map(Feed::snapshotEvents));
-            erasure = new MemberErasure(loop, apply, snapshots, effects.timers(), this::archiver, guard::problem);
+            erasure = new MemberErasure(
+                    loop,
+                    apply,
+                    snapshots,
+                    effects.timers(),
+                    new ExpiredData(context, apply, expiry, expiryEntries),
+                    outcomes.seals(),
+                    this::archiver,
+                    guard::problem);
             var oldest = new OldestVersion(loop, stored, migrations::inEffect, snapshots.compaction());
             initialVersion = new InitialVersion(
                     loop,
@@ -145,6 +160,7 @@ final class Features {
                     effects,
                     effects.consumers(),
                     migrations,
+                    expiry,
                     check,
                     erasure,
                     snapshots.capture()));
@@ -198,6 +214,7 @@ final class Features {
                 versionProposals,
                 checks,
                 effects.timers(),
+                expiryEntries,
                 new ConsumerProposals(loop, effects.consumers(), space),
                 repairs,
                 convergence,

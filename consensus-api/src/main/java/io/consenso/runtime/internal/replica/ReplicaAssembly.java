@@ -147,6 +147,7 @@ final class ReplicaAssembly {
             throw t;
         }
         features.effects.start();
+        features.expiry.refresh();
         snapshots.start();
     }
 

@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class SnapshotWriter {
     private final Callbacks callbacks;
     private final HealthProblems problems;
     private final BooleanSupplier mayReplace;
+    private final AtomicLong steps = new AtomicLong();
     private volatile boolean abandonsAll;
     private volatile boolean abandonsPeriodic;
     private volatile CompletableFuture<?> periodicEnded = CompletableFuture.completedFuture(true);
@@ -135,11 +137,17 @@ public final class SnapshotWriter {
         return periodicEnded;
     }
 
+    /** Returns a number that rises with each buffer or file of a snapshot. Any thread. */
+    public long progress() {
+        return steps.get();
+    }
+
     private boolean isAbandoned() {
         return abandonsAll || (abandonsPeriodic && isPeriodic);
     }
 
     private void requireWanted() throws IOException {
+        steps.incrementAndGet();
         if (isAbandoned()) {
             throw new IOException("the snapshot is abandoned, because the replica closes");
         } else if (!mayReplace.getAsBoolean()) {

@@ -195,8 +195,14 @@ public final class Snapshots {
 
     /** Takes a snapshot, as soon as at least one entry is applied. */
     public CompletableFuture<SnapshotMeta> checkpoint() {
-        CompletableFuture<SnapshotMeta> future = new CompletableFuture<>();
+        CompletableFuture<SnapshotMeta> future = checkpointWithoutDeadline();
         context.callbacks().failAfter(CHECKPOINT_TIMEOUT, future);
+        return future;
+    }
+
+    /** Takes a snapshot for a caller that limits its own wait, by watching {@link SnapshotWriter#progress}. */
+    public CompletableFuture<SnapshotMeta> checkpointWithoutDeadline() {
+        CompletableFuture<SnapshotMeta> future = new CompletableFuture<>();
         checkpoints.removeIf(CompletableFuture::isDone);
         checkpoints.add(future);
         request(future);

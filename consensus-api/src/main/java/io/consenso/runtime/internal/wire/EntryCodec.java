@@ -12,6 +12,7 @@ import io.consenso.runtime.proto.EntryHeaderOrBuilder;
 import io.consenso.runtime.proto.GroupVersion;
 import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.Style;
+import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +90,22 @@ public final class EntryCodec {
     /** Returns whether an entry without commands changes what a restore gives. A seal belongs to the commands before it. */
     public static boolean needsTime(EntryHeaderOrBuilder header) {
         return header.hasVersion() || header.getConsumersCount() > 0;
+    }
+
+    /**
+     * Returns whether an entry only advances the log time, so that data expires. Such an entry repeats the version of the
+     * group, which keeps timers from firing. The only other entry with a version and a time sets an identity.
+     */
+    public static boolean isExpiry(Entry entry) {
+        try {
+            EntryHeader header = entry.kind() == Entry.Kind.COMMANDS
+                    ? Headers.parse(entry.payload(), EntryHeader.parser()).header()
+                    : EntryHeader.getDefaultInstance();
+            return header.hasVersion() && header.getTimeMillis() > 0 && !header.hasIdentity();
+        } catch (MalformedFrameException e) {
+            // The apply lane reports it.
+            return false;
+        }
     }
 
     /** Returns when the leader appended an entry, or 0 if that is unknown. Empty if the entry needs no time. */

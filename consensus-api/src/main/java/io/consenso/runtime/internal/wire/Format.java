@@ -65,7 +65,13 @@ public enum Format {
     /** Members whose difference was accepted continue with one state. */
     CONVERGENCE(5, options -> true),
     /** Members tell each other which outcomes they have computed, so that a reply can wait for a majority. */
-    CONFIRMED_OUTCOMES(5, options -> true);
+    CONFIRMED_OUTCOMES(5, options -> true),
+
+    /**
+     * Idempotency keys are stored in the order of their expiry, and each entry removes some, also one on a full disk. The
+     * digest covers the key of a rejected command too.
+     */
+    KEY_EXPIRY(6, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;

@@ -24,6 +24,9 @@ public enum EntryKind {
     CONSUMER_CHANGE(Set.of(PROPOSALS, COMMANDS), Field.SEED_AND_LEASE, Field.SEAL),
     /** May use the reserve of the disks, because it frees the events that its consumer holds. */
     CONSUMER_REMOVAL(Set.of(COMMANDS), Field.SEED_AND_LEASE, Field.SEAL),
+    /** Advances the log time while disks are full, so that keys and events expire. It fires no timers, which would take space. */
+    EXPIRY(Set.of(Holds.Scope.EXPIRY, COMMANDS), Field.TIME, Field.SAME_VERSION),
+
     VERSION(Set.of(PROPOSALS)),
     /** Sets the identity of the group, and may also raise its version. */
     IDENTITY(Set.of(PROPOSALS), Field.TIME),

@@ -266,21 +266,21 @@ public final class ProposalBatcher implements EntryAppender {
     }
 
     /** A leader that hands over keeps commands waiting. */
-    private boolean takesEntries() {
+    private boolean takesEntries(boolean isExpiry) {
         Progress progress = current.progress();
         return progress.role() == Role.LEADER
                 && progress.successor().isEmpty()
                 && !tail.isFullWith(0)
-                && !context.space().isFull();
+                && (isExpiry ? context.space().allowsExpiry() : !context.space().isFull());
     }
 
     boolean mayProposeCommands() {
-        return takesEntries() && !holds.isHeld(Holds.Scope.PROPOSALS);
+        return takesEntries(false) && !holds.isHeld(Holds.Scope.PROPOSALS);
     }
 
     @Override
     public boolean mayAppend(EntryKind kind) {
-        return !holds.isAnyHeld(kind.stoppedBy) && takesEntries();
+        return !holds.isAnyHeld(kind.stoppedBy) && takesEntries(kind == EntryKind.EXPIRY);
     }
 
     @Override

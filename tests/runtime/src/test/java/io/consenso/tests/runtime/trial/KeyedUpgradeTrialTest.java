@@ -3,6 +3,7 @@
 package io.consenso.tests.runtime.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
@@ -23,10 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Upgrades a group node by node to a version that turns idempotency keys on, or that migrates a state with keys. */
+/** Upgrades a group node by node to a version that turns idempotency keys on, migrates a state with keys, or changes a rejection. */
 @Tag("slow")
 class KeyedUpgradeTrialTest {
     private static final Schema<String, Bytes, Long, Bytes> SCHEMA = Schema.of(Codec.UTF8, Codec.LONG);
@@ -38,11 +40,14 @@ class KeyedUpgradeTrialTest {
     private static final class Accounts extends RocksStateMachine<String, Bytes, Long, Bytes> {
         private final int build;
         private final int keysFrom;
+        private final String overdraft;
 
-        Accounts(int build, int keysFrom) {
+        /** @param overdraft the code with which this build rejects an overdraft */
+        Accounts(int build, int keysFrom, String overdraft) {
             super(SCHEMA, build == 1 ? List.of(BALANCES) : List.of(BALANCES, OPENING), List.of());
             this.build = build;
             this.keysFrom = keysFrom;
+            this.overdraft = overdraft;
         }
 
         @Override
@@ -62,7 +67,7 @@ class KeyedUpgradeTrialTest {
             String[] words = command.split(" ", -1);
             long balance = tables.get(BALANCES, words[1]).orElse(0L) + Long.parseLong(words[2]);
             if (balance < 0) {
-                throw new Rejected("OVERDRAFT", "says build " + build);
+                throw new Rejected(overdraft, "says build " + build);
             }
             tables.put(BALANCES, words[1], balance);
             return balance;
@@ -84,17 +89,22 @@ class KeyedUpgradeTrialTest {
         });
     }
 
-    private static void upgrade(int keysFrom, String retriedPrefix) {
-        Trial<Accounts> trial = Trial.ofUpgrade(
+    private static Trial<Accounts> trial(int keysFrom, String retriedPrefix, String newOverdraft) {
+        return Trial.ofUpgrade(
                         Raft.engine(),
-                        ApplicationBuild.of(1, () -> new Accounts(1, keysFrom)),
-                        ApplicationBuild.of(2, () -> new Accounts(2, keysFrom)).withNewRequests(payments("new")))
+                        ApplicationBuild.of(1, () -> new Accounts(1, keysFrom, "OVERDRAFT")),
+                        ApplicationBuild.of(2, () -> new Accounts(2, keysFrom, newOverdraft))
+                                .withNewRequests(payments("new")))
                 .replicas(3)
                 .clients(4)
                 .faultyFor(Duration.ofSeconds(15))
                 .workload(payments("old"))
                 .retrying(command -> command.payload().toUtf8().startsWith(retriedPrefix))
                 .comparingWholeStates();
+    }
+
+    private static void upgrade(int keysFrom, String retriedPrefix) {
+        Trial<Accounts> trial = trial(keysFrom, retriedPrefix, "OVERDRAFT");
         long duplicates = 0;
         for (int seed = 1; seed <= SEEDS_MAX && duplicates < 3; seed++) {
             duplicates += trial.runOnce(seed).effects().getOrDefault("retried commands that arrived twice", 0L);
@@ -110,5 +120,33 @@ class KeyedUpgradeTrialTest {
     @Test
     void keysOutlastAMigration() {
         upgrade(1, "");
+    }
+
+    /** Both builds remember the rejection, and the replicas compare neither its code nor its text. */
+    @Test
+    void aRolloutMayChangeTheCodeOfARememberedRejection() {
+        for (int seed = 1; seed <= 3; seed++) {
+            assertThat(trial(1, "none", "NO_FUNDS").runOnce(seed).effects()).isNotEmpty();
+        }
+    }
+
+    /**
+     * The report names the overdraft, which both builds reject. Some runs begin below version 6 of the library, where only the
+     * number in the queue of a later payment shows the difference.
+     */
+    @Test
+    void aRolloutThatNoLongerRemembersARejectionFailsAtThatCommand() {
+        List<String> reports = LongStream.rangeClosed(1, 4)
+                .mapToObj(seed -> catchThrowableOfType(
+                        AssertionError.class,
+                        () -> trial(1, "none", "TOO_EARLY").runOnce(seed)))
+                .map(AssertionError::getMessage)
+                .toList();
+
+        assertThat(reports)
+                .filteredOn(report -> !report.contains("$idempotency-queue"))
+                .noneMatch(report -> report.contains("the reply") || report.contains("replies"))
+                .anySatisfy(report ->
+                        assertThat(report).containsPattern("acknowledged with a rejection.* computes the rejection"));
     }
 }
