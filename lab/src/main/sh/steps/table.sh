@@ -75,6 +75,7 @@ for release in $(releases); do
   [[ $release == 0.1 ]]     || scenario $of_group      "upgrade-$release-group"      300 - "from $release with one group"
   [[ $release == 0.[123] ]] || scenario $of_partitions "upgrade-$release-partitions" 360 - "from $release with partitions"
 done
+scenario both  upgrade-0.7-keys         180 cc      'from 0.7 with idempotency keys'
 scenario none  upgrade-0.1              300 -       'upgrade from 0.1'
 scenario none  smoke-kills              180 openssl 'leader and followers in turn'
 scenario none  smoke-recovery           180 -       'recovery through snapshot'

@@ -29,6 +29,7 @@ import io.consenso.tests.processes.ledger.LedgerKillScenario;
 import io.consenso.tests.processes.ledger.LedgerMembersScenario;
 import io.consenso.tests.processes.ledger.LedgerPowerScenario;
 import io.consenso.tests.processes.ledger.LedgerRetryScenario;
+import io.consenso.tests.processes.ledger.LedgerUpgradeScenario;
 import io.consenso.tests.processes.locks.LockScenario;
 import io.consenso.tests.processes.migration.TableMigrationScenario;
 import io.consenso.tests.processes.overload.OverloadScenario;
@@ -129,6 +130,7 @@ public final class Smoke implements Callable<Integer> {
                 new OverloadScenario(),
                 new LedgerKillScenario(),
                 new LedgerRetryScenario(),
+                new LedgerUpgradeScenario(),
                 new LedgerMembersScenario(),
                 new LedgerPowerScenario(false),
                 new LedgerPowerScenario(true),

@@ -50,6 +50,25 @@ final class LedgerNodes extends ProcessCluster<LocalProcess> {
     }
 
     private void create(String id, String... flags) {
+        add(new LocalProcess(id, java(LedgerCommand.class, arguments(id, flags)), log(id)));
+    }
+
+    /** Starts a founder with the script of a released build, on a disk without faults. */
+    void startReleased(String id, Path script) throws Exception {
+        process(id).stop();
+        List<String> command = arguments(id, "--peers=" + peers(this::address));
+        command.add(0, script.toString());
+        add(new LocalProcess(id, command, log(id))).start();
+    }
+
+    /** Stops a founder, and starts it with the current build, on a disk without faults. */
+    void upgrade(String id) throws Exception {
+        process(id).stop();
+        create(id, "--peers=" + peers(this::address));
+        process(id).start();
+    }
+
+    private List<String> arguments(String id, String... flags) {
         List<String> arguments = new ArrayList<>(List.of(
                 "node",
                 "--id=" + id,
@@ -58,7 +77,7 @@ final class LedgerNodes extends ProcessCluster<LocalProcess> {
                 "--snapshot-entries=" + snapshotEntries,
                 "--trailing-entries=" + TRAILING_ENTRIES));
         arguments.addAll(List.of(flags));
-        add(new LocalProcess(id, java(LedgerCommand.class, arguments), log(id)));
+        return arguments;
     }
 
     List<String> ids() {
