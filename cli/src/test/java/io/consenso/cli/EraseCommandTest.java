@@ -45,6 +45,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -542,6 +543,28 @@ final class EraseCommandTest {
 
             assertThat(search(work)).isEmpty();
             assertThat(get(cluster.on("b").partition(0), "kept")).isEqualTo("yes");
+        }
+    }
+
+    /** A node that is leaving still has its copies, but no longer reads from them. */
+    @Test
+    void aNodeWhosePartitionsMoveAwayNeedsNoCertificate() throws IOException {
+        try (var cluster = new PartitionedNodes(work)) {
+            cluster.copies = 1;
+            cluster.interval = Duration.ofMillis(300);
+            cluster.found("a");
+            cluster.want("b");
+            cluster.start("b");
+
+            List<CompletableFuture<String>> outcomes = new ArrayList<>();
+            PartitionedNodes.until(() -> {
+                outcomes.add(cluster.on("a").eraseDeleted().handle((done, failure) -> String.valueOf(failure)));
+                return cluster.on("b").placement().join().nodes().size() == 1 && outcomes.size() > 20;
+            });
+
+            assertThat(outcomes.stream().map(outcome -> outcome.getNow("running")))
+                    .filteredOn(outcome -> outcome.contains("certificate"))
+                    .isEmpty();
         }
     }
 }

@@ -274,6 +274,11 @@ public final class PartitionNode {
         }
 
         @Override
+        public Optional<Replica> serving(int partition) {
+            return replicas.find(partition).filter(HeldReplica::serves).map(HeldReplica::replica);
+        }
+
+        @Override
         public Optional<String> explainSilence() {
             String cause = store.record().getFounded()
                     ? "its copies are down, cut off or still starting"

@@ -36,6 +36,11 @@ public interface OwnReplicas {
     /** Returns the replica of the partition if it serves and is meant to stay. */
     Optional<Replica> readable(int partition);
 
+    /** Returns the replica that the clients of this process would reach here, also if its partition moves away. */
+    default Optional<Replica> serving(int partition) {
+        return Optional.empty();
+    }
+
     /** Returns why a partition may not answer this node, or empty for a remote client. */
     default Optional<String> explainSilence() {
         return Optional.empty();

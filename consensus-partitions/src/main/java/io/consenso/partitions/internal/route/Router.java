@@ -156,7 +156,7 @@ public final class Router implements Channel.Handler {
             return CompletableFuture.completedFuture(null);
         }
         // A node is no administrator of its own server, but a member may call the others.
-        return own.readable(partition)
+        return own.serving(partition)
                 .<GroupAdmin>map(Replica::admin)
                 .orElseGet(() -> client(partition).admin())
                 .eraseDeleted()
