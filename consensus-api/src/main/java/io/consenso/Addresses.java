@@ -172,9 +172,11 @@ public final class Addresses {
         } else if (address.chars().anyMatch(each -> each == ';' || Character.isWhitespace(each))) {
             return Optional.of("there is a space or ';' inside, but only a comma separates addresses");
         } else if (isStandby(address)) {
-            return Optional.of("leave out the path /standby, which only the wanted members of an autopilot can have");
+            return Optional.of("leave out the path /standby, which only the wanted members of an autopilot can have"
+                    + " (a founder without it is a voter)");
         } else if (address.contains("/")) {
-            return Optional.of("leave out the path");
+            return Optional.of(
+                    "the only path that an address can have is /standby, among the wanted members of an autopilot");
         }
         int colon = address.lastIndexOf(':');
         if (colon < 0 || colon == address.length() - 1 || address.endsWith("]")) {

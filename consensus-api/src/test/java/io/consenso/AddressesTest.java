@@ -70,6 +70,7 @@ class AddressesTest {
             b=host:7000       | leave out the id
             http://host:7000  | scheme
             host:7000/        | path
+            host:7000/standby | is a voter
             a:1,b:2           | only one address
             a:1 b:2           | comma separates
             a:1;b:2           | comma separates

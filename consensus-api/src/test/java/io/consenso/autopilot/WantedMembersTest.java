@@ -99,6 +99,9 @@ class WantedMembersTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             a=one:1, d=four:4/stanby           | four:4/stanby
+            a=one:1, d=four:4/stanby           | the only path that an address can have is /standby
+            a=one:1, d=four:4/learner          | the only path that an address can have is /standby
+            a=one:1, d=four:4/standby/         | the only path that an address can have is /standby
             a=one:1, d=four:4/standby/standby  | leave out the path
             a=one:1, d=four/standby            | the port is missing
             a=one:1, d=four:4 standby          | there is a space
