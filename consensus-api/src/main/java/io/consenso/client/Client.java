@@ -80,6 +80,7 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     private final Transport transport;
     private final String group;
+    private final Optional<String> faultOfName;
     private final ClientOptions options;
     private final Host host;
     private final Host.Lane lane;
@@ -107,6 +108,7 @@ public final class Client implements GroupCalls, AutoCloseable {
     private Client(Transport transport, String group, ClientOptions options, Host host) {
         this.transport = transport;
         this.group = group;
+        faultOfName = GroupName.fault(group, host);
         this.options = options;
         this.host = host;
         tracing = new CallTracing(group);
@@ -135,7 +137,8 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     /**
      * Returns a client without waiting for a connection. The transport must know at least one member. Clients of
-     * different groups can share it.
+     * different groups can share it. If no group can have this name, each call fails at once with {@link
+     * ConsensusException.NotLeader}.
      *
      * @throws IllegalStateException if the transport has an open client of this group
      */
@@ -382,7 +385,7 @@ public final class Client implements GroupCalls, AutoCloseable {
             commands.failAll(failure);
             calls.failAll(failure);
         });
-        routes.refused(nowNanos).ifPresent(failure -> {
+        refusal(nowNanos).ifPresent(failure -> {
             commands.failUnsent(failure);
             calls.failAll(failure);
         });
@@ -391,6 +394,13 @@ public final class Client implements GroupCalls, AutoCloseable {
             isTicking = true;
             lane.after(TICK_NANOS, this::tick);
         }
+    }
+
+    /** Returns the failure of requests that need not wait for their deadline, because no member can answer. */
+    private Optional<ConsensusException> refusal(long nowNanos) {
+        return faultOfName.isPresent()
+                ? Optional.of(new ConsensusException.NotLeader(faultOfName.get(), Optional.empty()))
+                : routes.refused(nowNanos);
     }
 
     private void tick() {
