@@ -79,9 +79,8 @@ final class Manifest {
         List<Table<?, ?>> tables = KeyMarks.tablesOf(version, declared, plan.steps());
         StateManifest own = requireKeysAndSteps(tables, version, (to, table) -> isPending(to, table, version));
         for (Difference difference : ManifestComparison.compare(stored.build(), own)) {
-            if (!isHarmless(difference, tables, version)) {
-                refuse(difference, version, isCertain(difference.subject(), difference.name()));
-            }
+            harm(difference, tables, version)
+                    .ifPresent(text -> refuse(text, isCertain(difference.subject(), difference.name())));
         }
         for (Table<?, ?> table : tables) {
             requireSample(table, Subject.KEYS, version);
@@ -110,8 +109,8 @@ final class Manifest {
         batch.write();
         StateManifest own = describe(tables, version);
         ManifestComparison.compareSteps(stored.build(), own, version, isSameFunction).stream()
-                .filter(difference -> !isHarmless(difference, tables, version))
-                .forEach(difference -> refuse(difference, version, true));
+                .flatMap(difference -> harm(difference, tables, version).stream())
+                .forEach(text -> refuse(text, true));
         return own;
     }
 
@@ -162,7 +161,7 @@ final class Manifest {
                     && failures(table, Subject.VALUES, sample).isEmpty()
                     && rows(missing).findFirst().isPresent()) {
                 String text = "the table " + missing + " has rows, but this build declares " + table + " in its place";
-                refuse(new Difference(Subject.TABLE, missing, Condition.EMPTY, text), version, true);
+                refuse(new Difference(Subject.TABLE, missing, Condition.EMPTY, text).explain(version), true);
             }
         }
         if (!sample.isEmpty()) {
@@ -172,11 +171,11 @@ final class Manifest {
         }
     }
 
-    private static void refuse(Difference difference, int version, boolean isCertain) {
+    private static void refuse(String text, boolean isCertain) {
         if (isCertain) {
-            throw new IllegalArgumentException(difference.explain(version));
+            throw new IllegalArgumentException(text);
         }
-        LOG.warn("This build may misread rows: {}", difference.explain(version));
+        LOG.warn("This build may misread rows: {}", text);
     }
 
     /** Commands can use other codecs than those of the constructor. Returns false if there is a sign of that. */
@@ -189,10 +188,11 @@ final class Manifest {
         };
     }
 
-    private boolean isHarmless(Difference difference, List<Table<?, ?>> tables, int version) {
+    /** Returns the cause and the remedy, unless the stored rows show that the difference is harmless. */
+    private Optional<String> harm(Difference difference, List<Table<?, ?>> tables, int version) {
         String name = difference.name();
         if (difference.condition() == Condition.EMPTY) {
-            return rows(name).findFirst().isEmpty();
+            return rows(name).findFirst().map(row -> difference.explain(version));
         }
         LOG.info("The declaration of {} has changed, so its rows are checked", name);
         if (difference.condition() == Condition.HAS_FIELDS) {
@@ -205,23 +205,29 @@ final class Manifest {
         if (difference.subject() == Subject.INDEX) {
             return plan.indexesOf(version).stream()
                     .filter(index -> index.family().equals(name))
-                    .allMatch(index -> new IndexMarks(batch)
-                            .hasEntries(index, rows(index.table().name()).limit(rowsMax)));
+                    .filter(index -> !new IndexMarks(batch)
+                            .hasEntries(index, rows(index.table().name()).limit(rowsMax)))
+                    .findFirst()
+                    .map(index -> difference.explain(version));
         }
         return tables.stream()
                 .filter(table -> table.name().equals(name))
-                .allMatch(table -> rows(name).limit(rowsMax).allMatch(row -> meets(difference, table, row)));
+                .flatMap(table ->
+                        rows(name).limit(rowsMax).flatMap(row -> harm(difference, table, row, version).stream()))
+                .findFirst();
     }
 
-    private static boolean meets(Difference difference, Table<?, ?> table, Map.Entry<byte[], byte[]> row) {
-        if (failure(table, difference.subject(), difference.condition(), row).isPresent()) {
-            return false;
-        } else if (difference.condition() != Condition.HAS_FIELDS) {
-            return true;
+    private static Optional<String> harm(
+            Difference difference, Table<?, ?> table, Map.Entry<byte[], byte[]> row, int version) {
+        Optional<Throwable> failure = failure(table, difference.subject(), difference.condition(), row);
+        if (failure.isPresent() || difference.condition() != Condition.HAS_FIELDS) {
+            return failure.map(thrown -> difference.explain(version, thrown));
         }
         boolean isKey = difference.subject() == Subject.KEYS;
         var codec = (DescribedCodec) (isKey ? table.keyCodec() : table.valueCodec()).codec();
-        return codec.hasFields(Bytes.wrap(isKey ? row.getKey() : row.getValue()), difference.fields());
+        return codec.hasFields(Bytes.wrap(isKey ? row.getKey() : row.getValue()), difference.fields())
+                ? Optional.empty()
+                : Optional.of(difference.explain(version));
     }
 
     private Stream<Map.Entry<byte[], byte[]>> rows(String table) {
@@ -238,33 +244,32 @@ final class Manifest {
         boolean isKnown = stored.containsTables(name);
         StoredTable described = stored.getTablesOrDefault(name, StoredTable.getDefaultInstance());
         Encoding encoding = subject == Subject.KEYS ? described.getKeys() : described.getValues();
-        List<String> failures =
+        List<Throwable> failures =
                 failures(table, subject, database.sample(name, isKnown ? encoding.getSampledRows() : SAMPLE_ROWS));
         if (!failures.isEmpty() && !encoding.getHasUnreadableRows()) {
             String text = "this build cannot read the stored " + (subject == Subject.KEYS ? "keys" : "values") + " of "
-                    + name + " (" + failures.get(0) + ")";
+                    + name + " (" + ForeignText.quoted(failures.get(0).toString()) + ")";
             refuse(
-                    new Difference(subject, name, Condition.DECODES, text),
-                    version,
+                    new Difference(subject, name, Condition.DECODES, text).explain(version, failures.get(0)),
                     isKnown && isCertain(subject, name));
         }
     }
 
-    private static List<String> failures(Table<?, ?> table, Subject subject, List<Map.Entry<byte[], byte[]>> rows) {
+    private static List<Throwable> failures(Table<?, ?> table, Subject subject, List<Map.Entry<byte[], byte[]>> rows) {
         return rows.stream()
                 .flatMap(row -> failure(table, subject, Condition.DECODES, row).stream())
                 .toList();
     }
 
     /** A row is found by the bytes of its key, so a key must always keep them. */
-    private static Optional<String> failure(
+    private static Optional<Throwable> failure(
             Table<?, ?> table, Subject subject, Condition condition, Map.Entry<byte[], byte[]> row) {
         return subject == Subject.KEYS
                 ? failure(table.keyCodec(), Bytes.wrap(row.getKey()), true)
                 : failure(table.valueCodec(), Bytes.wrap(row.getValue()), condition == Condition.SAME_BYTES);
     }
 
-    private static <T> Optional<String> failure(Codec<T> codec, Bytes bytes, boolean needsSameBytes) {
+    private static <T> Optional<Throwable> failure(Codec<T> codec, Bytes bytes, boolean needsSameBytes) {
         return failure(() -> {
             T value = codec.decode(bytes);
             if (needsSameBytes && !codec.encode(value).equals(bytes)) {
@@ -273,13 +278,13 @@ final class Manifest {
         });
     }
 
-    private static Optional<String> failure(Runnable ofApplication) {
+    private static Optional<Throwable> failure(Runnable ofApplication) {
         try {
             ofApplication.run();
             return Optional.empty();
         } catch (Throwable t) {
             // A codec may be a stub that throws an Error, or run out of memory because it misreads a length.
-            return Optional.of(ForeignText.quoted(t.toString()));
+            return Optional.of(t);
         }
     }
 

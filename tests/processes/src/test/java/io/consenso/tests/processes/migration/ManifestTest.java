@@ -218,6 +218,56 @@ class ManifestTest {
     }
 
     @Test
+    void aCodecThatLacksAResourceGetsNoAdviceToMigrate() throws IOException {
+        Path rows = captured(valued(failing(() -> {}), id -> id));
+        Map<Error, String> advice = Map.of(
+                new OutOfMemoryError("Metaspace"), "more memory",
+                new StackOverflowError(), "-Xss",
+                new NoClassDefFoundError("java/sql/Date"), "class path");
+
+        advice.forEach((error, remedy) -> {
+            Runnable direct = () -> {
+                throw error;
+            };
+            Runnable wrapped = () -> {
+                throw new IllegalStateException(error);
+            };
+            for (Runnable failure : List.of(direct, wrapped)) {
+                assertThatThrownBy(() -> valued(failing(failure), id -> id).open(rows))
+                        .hasMessageContainingAll(error.toString(), remedy)
+                        .hasMessageNotContaining("Migration");
+            }
+        });
+        assertReads(valued(failing(() -> {}), id -> id), rows);
+    }
+
+    private static Codec<Long> failing(Runnable beforeDecoding) {
+        return Codec.of(number -> new byte[1], bytes -> {
+            beforeDecoding.run();
+            return 0L;
+        });
+    }
+
+    /** Lacks a field of {@link Flagged}, so all rows are checked. */
+    record Unlinked(long id) {
+        Unlinked {
+            if (id == MIDDLE) {
+                throw new NoClassDefFoundError("java/sql/Date");
+            }
+        }
+    }
+
+    @Test
+    void aMissingClassIsNamedWhenAllRowsAreChecked() throws IOException {
+        Path rows = captured(valued(Jackson2Codec.of(Flagged.class), id -> new Flagged(id, false)));
+
+        assertThatThrownBy(() ->
+                        valued(Jackson2Codec.of(Unlinked.class), Unlinked::new).open(rows))
+                .hasMessageContainingAll("java/sql/Date", "class path")
+                .hasMessageNotContaining("Migration");
+    }
+
+    @Test
     void dataWithoutAManifestIsCheckedByItsRows() throws IOException {
         Path orders = captured(indexed(State.class));
         Path accounts = captured(keyed("t", Plain.class, Plain::new));

@@ -59,4 +59,9 @@ public record Difference(Subject subject, String name, Condition condition, Stri
     public String explain(int version) {
         return text + "; " + subject.remedy + " for a version above " + version;
     }
+
+    /** Explains the failure of a codec on a row. Advises no migration if the JVM lacks a resource. */
+    public String explain(int version, Throwable failure) {
+        return MissingResource.explain(name, failure).orElseGet(() -> explain(version));
+    }
 }
