@@ -25,10 +25,18 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
-/** Adds TLS to connections, with the newest files or keys that were usable. Thread-safe. */
+/**
+ * Adds TLS to connections, with the newest files or keys that were usable. Thread-safe.
+ *
+ * <p>A renewed certificate waits while members would refuse it in a {@linkplain CertificateUse use} in which they accept
+ * the previous one. Changed authorities never wait, because the removal of one must lock out its certificates.
+ */
 public final class Tls {
     static final String PROTOCOL = "TLSv1.3";
+
+    private static final String OWN_TOPIC = "own certificate";
 
     private final NettyOptions options;
     private final TlsFiles.Source source;
@@ -40,6 +48,9 @@ public final class Tls {
     private volatile TlsFiles files;
     private volatile TlsContext context;
 
+    /** The context of {@link #files}, while {@link #context} has a previous certificate instead. */
+    private volatile @Nullable TlsContext waiting;
+
     public Tls(NettyOptions options, TlsFiles.Source source, RateLimitedLog log) throws IOException {
         Surroundings ofCaller = Surroundings.capture();
         NettyOptions.Builder surrounded = options.toBuilder();
@@ -49,6 +60,7 @@ public final class Tls {
         this.log = log;
         files = source.read();
         context = files.toContext(this.options);
+        warnOfFault(context, "");
         administrators = new Administrators(log);
         handshakes = new HandshakeThreads(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -79,27 +91,67 @@ public final class Tls {
     }
 
     private void reloadNow() {
-        String kind = options.tls().isPresent() ? "files" : "keys";
+        TlsContext next = waiting;
+        TlsContext previous = context;
         try {
             TlsFiles now = source.read();
             if (!now.equals(files)) {
-                context = now.toContext(options);
+                TlsContext changed = now.toContext(options);
+                previous = changed.withIdentityOf(context);
+                next = changed;
                 files = now;
-                log.reset("tls loaded");
-                log.info("tls loaded", "new connections use the changed TLS " + kind);
+                log.reset(OWN_TOPIC);
             }
         } catch (IOException e) {
             // The warning names only the file that does not fit, because the path of the certificate cannot change.
             String inUse = files.own().map(own -> " in " + own.certificate()).orElse("");
             log.warn(
                     "tls",
-                    String.valueOf(e.getMessage()).replace(inUse, "") + "; the previous " + kind + " stay in use");
+                    String.valueOf(e.getMessage()).replace(inUse, "") + "; the previous " + kind() + " stay in use");
         }
+        if (next != null) {
+            choose(next, previous);
+        }
+    }
+
+    /** Runs again at each reload while a certificate waits, because the previous one may have expired. */
+    private void choose(TlsContext next, TlsContext previous) {
+        boolean isClient = options.isClient();
+        boolean isWorse = previous.identity().isPresent()
+                && CertificateUse.of(isClient).stream()
+                        .anyMatch(use -> use.fault(next, isClient).isPresent()
+                                && use.fault(previous, isClient).isEmpty());
+        context = isWorse ? previous : next;
+        waiting = isWorse ? next : null;
+        if (!isWorse) {
+            log.reset("tls loaded");
+            log.info("tls loaded", "new connections use the changed TLS " + kind());
+            log.reset(OWN_TOPIC);
+        }
+        warnOfFault(
+                next, isWorse ? "; the previous certificate stays in use until it expires or this process stops" : "");
+    }
+
+    private void warnOfFault(TlsContext checked, String consequence) {
+        String name = files.own().map(own -> own.certificate().name()).orElse("");
+        CertificateUse.of(options.isClient()).stream()
+                .flatMap(use -> use.fault(checked, options.isClient()).stream())
+                .findFirst()
+                .ifPresent(fault -> log.warn(
+                        OWN_TOPIC, "members may refuse the certificate in " + name + ": " + fault + consequence));
+    }
+
+    private String kind() {
+        return options.tls().isPresent() ? "files" : "keys";
     }
 
     /** Returns when the own certificate that is in use, or one of its chain, expires. */
     public Optional<Instant> expiry() {
         return context.expiry();
+    }
+
+    TlsContext context() {
+        return context;
     }
 
     public Administrators administrators() {

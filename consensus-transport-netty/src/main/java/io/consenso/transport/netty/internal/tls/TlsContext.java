@@ -19,9 +19,9 @@ import javax.net.ssl.X509TrustManager;
 /**
  * What the JDK needs for connections, made from one version of the files.
  *
- * @param expiry when the first certificate of the own chain expires
+ * @param identity empty for an anonymous client
  */
-record TlsContext(SSLContext ssl, X509TrustManager trust, Optional<Instant> expiry) {
+record TlsContext(SSLContext ssl, X509TrustManager trust, Optional<OwnCertificate> identity) {
     private static final char[] NO_PASSWORD = {};
 
     /** In TLS 1.3, the cipher suite does not tell the type of the key. The JDK then uses this name too. */
@@ -44,8 +44,21 @@ record TlsContext(SSLContext ssl, X509TrustManager trust, Optional<Instant> expi
         trust.init(authorities);
         SSLContext ssl = SSLContext.getInstance(Tls.PROTOCOL);
         ssl.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return new TlsContext(
-                ssl, (X509TrustManager) trust.getTrustManagers()[0], identity.flatMap(one -> expiryOf(one.chain())));
+        return new TlsContext(ssl, (X509TrustManager) trust.getTrustManagers()[0], identity);
+    }
+
+    /** Returns a context with the authorities of this one, and the own certificate of the other. */
+    TlsContext withIdentityOf(TlsContext other) throws IOException {
+        try {
+            return of(List.of(trust.getAcceptedIssuers()), other.identity);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** Returns when the first certificate of the own chain expires. */
+    Optional<Instant> expiry() {
+        return identity.flatMap(own -> expiryOf(own.chain()));
     }
 
     /** The store stays in memory. PKCS #12 would spend time on encrypting the key. */
