@@ -32,6 +32,14 @@ public interface Host {
     /** Returns a new random generator, which is not shared. The caller uses it on one thread. */
     RandomGenerator random();
 
+    /**
+     * Returns the version of the JDK, such as {@code 17.0.15}. A replica stores it, to name a change of the JDK if its
+     * results differ. By default, empty, so that a simulation writes the same bytes on every JDK.
+     */
+    default String jdkVersion() {
+        return "";
+    }
+
     /** Creates a lane for tasks that may block or take long. The name appears in log lines. */
     Lane lane(String name);
 

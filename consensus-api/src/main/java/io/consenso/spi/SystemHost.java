@@ -7,6 +7,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The host for production. All lanes share its threads, which exist from the first task until the last lane has ended. */
@@ -36,6 +37,11 @@ final class SystemHost implements Host {
     @Override
     public boolean isCallerVirtual() {
         return isVirtual.getAsBoolean();
+    }
+
+    @Override
+    public String jdkVersion() {
+        return Runtime.version().version().stream().map(String::valueOf).collect(Collectors.joining("."));
     }
 
     @Override

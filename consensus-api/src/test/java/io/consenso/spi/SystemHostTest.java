@@ -31,6 +31,12 @@ final class SystemHostTest {
         }
     }
 
+    @Test
+    void reportsTheVersionOfTheJdk() {
+        assertThat(Host.system().jdkVersion())
+                .isEqualTo(System.getProperty("java.version").split("-", -1)[0]);
+    }
+
     @ParameterizedTest
     @EnumSource
     void tasksRunOneAtATimeAndInTheOrderOfEachThread(Kind kind) throws Exception {

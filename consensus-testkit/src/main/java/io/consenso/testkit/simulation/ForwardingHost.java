@@ -41,6 +41,11 @@ public abstract class ForwardingHost implements Host {
     }
 
     @Override
+    public String jdkVersion() {
+        return host.jdkVersion();
+    }
+
+    @Override
     public boolean isCallerVirtual() {
         return host.isCallerVirtual();
     }

@@ -61,6 +61,11 @@ public final class ReplicaHost implements Host {
     }
 
     @Override
+    public String jdkVersion() {
+        return host.jdkVersion();
+    }
+
+    @Override
     public boolean isCallerVirtual() {
         return host.isCallerVirtual();
     }

@@ -9,6 +9,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.core.apply.ApplyLane;
 import io.consenso.runtime.internal.core.apply.ReplicationStyle;
 import io.consenso.runtime.internal.core.log.GroupSetup;
+import io.consenso.runtime.internal.core.log.JdkChange;
 import io.consenso.runtime.internal.core.log.LogTail;
 import io.consenso.runtime.internal.core.log.ReplicaLog;
 import io.consenso.runtime.internal.core.log.StartChecks;
@@ -78,6 +79,7 @@ final class ReplicaAssembly {
         StartChecks checks = new StartChecks(context, setup, state);
         checks.requireSettings();
         context.identity().learn(state.groupId());
+        JdkChange.record(state, context);
         String withoutFounders = state.isMember()
                 ? "returns to its group"
                 : setup.mayFound() ? "waits to join or found a group" : "joins an existing group";

@@ -79,7 +79,9 @@ final class Indexes {
         for (TableIndex<?, ?, ?> index : all) {
             requireComplete(index);
             if (!new IndexMarks(batch).matchesSample(index, stale.deletedKeys(index))) {
-                throw changed(index);
+                // A scan throws the shorter message. That one must not change, because logged outcomes contain it.
+                throw new IllegalStateException(changed(index).getMessage() + ". If only the JDK has changed, go back"
+                        + " to the former one, because a function depends on its time zones or locales");
             }
         }
     }

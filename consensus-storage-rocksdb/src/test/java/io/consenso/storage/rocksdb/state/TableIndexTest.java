@@ -123,7 +123,7 @@ class TableIndexTest {
 
         assertThatThrownBy(() -> builds.restart(first, with(UNIQUE))).hasMessageContaining("lacks rows");
         assertThatThrownBy(() -> builds.restart(first, with(BY_VALUE.onlyIf("x"::equals))))
-                .hasMessageContaining("do not fit the functions");
+                .hasMessageContainingAll("do not fit the functions", "JDK");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.JdkRecord;
 import io.consenso.runtime.proto.Opponent;
 import io.consenso.runtime.proto.OverruledReply;
 import io.consenso.runtime.proto.Place;
@@ -53,6 +54,7 @@ public final class StoredState {
     private Optional<Verdict> verdict;
     private List<Opponent> opponents;
     private volatile List<OverruledReply> overruled;
+    private JdkRecord jdk;
     private long copiedAt;
     private String rival;
     private Optional<Continuation> endedBy;
@@ -93,6 +95,7 @@ public final class StoredState {
             verdict = state.hasVerdict() ? Optional.of(state.getVerdict()) : Optional.empty();
             opponents = state.getOpponentsList();
             overruled = state.getOverruledList();
+            jdk = state.getJdk();
             copiedAt = state.getCopiedAt();
             rival = state.getRival();
             endedBy = state.hasEndedBy() ? Optional.of(state.getEndedBy()) : Optional.empty();
@@ -220,6 +223,15 @@ public final class StoredState {
     public void setOverruled(List<OverruledReply> replies) {
         overruled = List.copyOf(replies);
         changed = true;
+    }
+
+    JdkRecord jdk() {
+        return jdk;
+    }
+
+    /** Call it before the first write. It causes none, because a storage with a hard state no longer counts as empty. */
+    void setJdk(JdkRecord running) {
+        jdk = running;
     }
 
     /** Returns the index of the snapshot that this replica has fetched last, or 0 once a check has confirmed its state. */
@@ -457,6 +469,9 @@ public final class StoredState {
         verdict.ifPresent(state::setVerdict);
         state.addAllOpponents(opponents);
         state.addAllOverruled(overruled);
+        if (!jdk.getVersion().isEmpty()) {
+            state.setJdk(jdk);
+        }
         state.setCopiedAt(copiedAt);
         state.setRival(rival);
         endedBy.ifPresent(state::setEndedBy);

@@ -4,6 +4,8 @@ package io.consenso.runtime.internal.outcome.divergence;
 
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
+import io.consenso.runtime.internal.core.log.JdkChange;
+import io.consenso.runtime.internal.core.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard.Decision;
 import io.consenso.runtime.internal.outcome.divergence.DivergenceState.Reaction;
@@ -41,6 +43,7 @@ final class DivergenceHandler {
             + " If this is that build, its state machine is not deterministic, or its snapshot is wrong";
 
     private final ReplicaContext context;
+    private final StoredState stored;
     private final DivergenceGuard guard;
     private final DivergenceSearch.Events events;
     private final Runnable exchange;
@@ -63,11 +66,13 @@ final class DivergenceHandler {
     /** @param exchange exchanges digests with the peers, and then calls {@link #decide} */
     DivergenceHandler(
             ReplicaContext context,
+            StoredState stored,
             DivergenceGuard guard,
             Optional<Divergence> inherited,
             DivergenceSearch.Events events,
             Runnable exchange) {
         this.context = context;
+        this.stored = stored;
         this.guard = guard;
         this.events = events;
         this.exchange = exchange;
@@ -88,8 +93,9 @@ final class DivergenceHandler {
         Reaction reaction = haltsOnDivergence ? vote.state().reaction() : Reaction.CONTINUE;
         Optional<Mismatch> binding =
                 Optional.ofNullable(mismatch).filter(found -> found.isBinding() && excused == null);
-        Optional<String> problem =
-                binding.map(found -> found.text() + REPLAY_ADVICE).or(() -> problem(vote, verdicts, reports));
+        Optional<String> problem = binding.map(found -> found.text() + REPLAY_ADVICE)
+                .or(() -> problem(vote, verdicts, reports))
+                .map(this::withJdk);
         if (guard.acceptsOtherReplies()) {
             problem = problem.map(text -> text + REPLIES_MAY_DIFFER);
         }
@@ -97,7 +103,7 @@ final class DivergenceHandler {
         Mismatch open = guard.openMismatch();
         boolean isSettled = settledRounds >= (events.isAlone() ? 1 : ROUNDS_MAX);
         if (open != null && open.isBinding() && isSettled) {
-            halt(open.text() + REPLAY_ADVICE);
+            halt(withJdk(open.text() + REPLAY_ADVICE));
         } else if (reaction == Reaction.HALT && (inherited.isEmpty() || isSettled)) {
             halt(problem.orElseThrow());
         } else if (open == null && !guard.maySeal()) {
@@ -155,6 +161,10 @@ final class DivergenceHandler {
             default -> "this build differs from the older one, so " + GO_BACK;
         };
         return Optional.of(shown + difference + "; " + (isAccepted ? ACCEPTED : advice));
+    }
+
+    private String withJdk(String problem) {
+        return problem + JdkChange.asCause(stored, context).map(". "::concat).orElse("");
     }
 
     private void publish(Decision decision) {

@@ -117,7 +117,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         Optional<Divergence> lost = inherited.stream()
                 .filter(verdict -> verdict.replica().equals(context.self()))
                 .findFirst();
-        handler = new DivergenceHandler(context, guard, lost, events, this::askNow);
+        handler = new DivergenceHandler(context, stored, guard, lost, events, this::askNow);
     }
 
     private void adopt(Divergence verdict) {
