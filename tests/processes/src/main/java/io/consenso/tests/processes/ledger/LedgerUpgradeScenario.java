@@ -4,11 +4,13 @@ package io.consenso.tests.processes.ledger;
 
 import static io.consenso.tests.processes.cluster.Checks.require;
 
+import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.tests.processes.cluster.Scenario;
 import io.consenso.tests.processes.kv.Builds;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -66,7 +68,12 @@ public final class LedgerUpgradeScenario implements Scenario {
     }
 
     private static int libraryVersion(LedgerNodes nodes) throws Exception {
-        return nodes.admin.status().get().version().library();
+        return nodes.admin
+                .details(PeerId.of(nodes.leader()), Duration.ofSeconds(30))
+                .get()
+                .version()
+                .orElseThrow()
+                .library();
     }
 
     /** The member of 0.7 would report success although it kept expired keys. */

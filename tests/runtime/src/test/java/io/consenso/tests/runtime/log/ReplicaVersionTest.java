@@ -146,8 +146,8 @@ class ReplicaVersionTest extends ReplicaTest {
             assertThat(cluster.isHalted(old)).isTrue();
             assertThat(cluster.halted().get(old))
                     .hasMessage(
-                            "the group uses version 2 of the application and version 5 of the library, but this build "
-                                    + "only supports version 1 of the application and version 5 of the library; start this "
+                            "the group uses version 2 of the application and version 6 of the library, but this build "
+                                    + "only supports version 1 of the application and version 6 of the library; start this "
                                     + "replica with the newer build");
             propose(leader, "without it");
             restartAs(old, 2);
