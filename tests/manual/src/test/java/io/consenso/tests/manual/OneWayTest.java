@@ -19,7 +19,7 @@ class OneWayTest {
     private static final Set<String> NO_GUIDES = Set.of(
             OTHER_WAYS,
             "CHANGELOG.md",
-            "OLD-UPGRADES.md",
+            "docs/reference/old-upgrades.md",
             "docs/reference/upgrade-steps.md",
             "docs/algorithms/replication-styles.md");
 
