@@ -52,7 +52,7 @@ record Page(String name, String text) {
         }
     }
 
-    /** Returns the pages at the root, those of the main modules and the examples, and all pages below docs. */
+    /** Returns the pages at the root, the READMEs of the main folders, and all pages below docs. */
     static List<Page> all() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
                 Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
@@ -65,7 +65,8 @@ record Page(String name, String text) {
                             "examples",
                             "examples/jobs",
                             "examples/etcd-server",
-                            "lab")
+                            "lab",
+                            "tests")
                     .map(folder -> ROOT.resolve(folder).resolve("README.md"));
             return Stream.concat(Stream.concat(top, docs), readmes)
                     .map(file -> ROOT.relativize(file).toString().replace('\\', '/'))
