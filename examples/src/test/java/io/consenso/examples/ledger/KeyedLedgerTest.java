@@ -6,6 +6,7 @@ import static io.consenso.examples.ledger.KeyedLedger.SCHEMA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.ConsensusException.Rejected;
 import io.consenso.examples.ledger.KeyedLedger.Keyed;
 import io.consenso.examples.ledger.Ledger.Answer;
 import io.consenso.examples.ledger.Ledger.Open;
@@ -14,6 +15,8 @@ import io.consenso.raft.Raft;
 import io.consenso.testkit.trial.ApplicationBuild;
 import io.consenso.testkit.trial.StateMachineDriver;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 class KeyedLedgerTest {
     private static final ApplicationBuild<KeyedLedger> BUILD =
@@ -37,6 +40,19 @@ class KeyedLedgerTest {
                     .hasMessageContaining("IDEMPOTENCY_KEY_REUSED");
             assertThat(ledger.propose(PAYMENT).cents()).isEqualTo(40);
             assertThat(ledger.propose(PAYMENT).cents()).isEqualTo(10);
+        }
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    void aMissingKeyIsRejected(String key) {
+        try (var ledger = StateMachineDriver.start(Raft.engine(), SCHEMA, BUILD)) {
+            ledger.propose(new Open("ann", 100));
+            ledger.propose(new Open("bob", 0));
+
+            assertThatThrownBy(() -> ledger.propose(new Keyed(key, PAYMENT))).isInstanceOf(Rejected.class);
+
+            assertThat(ledger.propose(PAYMENT).cents()).isEqualTo(70);
         }
     }
 

@@ -56,6 +56,8 @@ class JobService {
             @RequestParam(defaultValue = "3") int attempts,
             @RequestParam Optional<String> owner,
             @RequestBody String payload) {
+        // The library checks only the keys of leases. This one is stored in the job, where an empty key would be valid.
+        if (key.isEmpty()) throw new IllegalArgumentException("the Idempotency-Key is empty");
         return jobs.submit(new Enqueue(key, queue, payload, attempts, owner), owner.isPresent() ? 2 : 1);
     }
 

@@ -123,6 +123,17 @@ class JobServiceTest {
     }
 
     @Test
+    void refusesAMissingOrEmptyKey() throws Exception {
+        for (String path : List.of("/queues/keyless/jobs", "/queues/keyless/leases?worker=w")) {
+            var request = request(path).POST(BodyPublishers.ofString("text"));
+            assertThat(statusOf(request)).as("%s without a key", path).isEqualTo(400);
+            assertThat(statusOf(request.header("Idempotency-Key", "")))
+                    .as("%s with an empty key", path)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
     void completesAndReportsAJobAlthoughTheLeaderIsLost(@Autowired InMemoryCluster cluster) throws Exception {
         post("/queues/mail/jobs", "hello", 201);
         post("/queues/mail/jobs", "another", 409);
