@@ -17,16 +17,9 @@ import java.util.Optional;
 class Orders extends RocksStateMachine<Orders.Change, Bytes, String, Bytes> {
     sealed interface Change {}
 
-    record Place(long customer, String key, String article) implements Change {}
-
     record Pay(String order) implements Change {}
 
-    record Expire(String order) implements Change {}
-
-    record Order(String article, long deadlineMillis, boolean isPaid) {}
-
     static final Schema<Change, Bytes, String, Bytes> SCHEMA = Schema.of(Jackson2Codec.of(Change.class), Codec.UTF8);
-    static final Table<String, Order> ORDERS = Table.of("orders", String.class, Jackson2Codec.of(Order.class));
 
     Orders() {
         super(SCHEMA, ORDERS);
@@ -44,8 +37,19 @@ class Orders extends RocksStateMachine<Orders.Change, Bytes, String, Bytes> {
     }
 
     // tag::ids[]
+    record Place(long customer, String key, String article) implements Change {}
+
+    record Expire(String order) implements Change {}
+
+    record Order(String article, long deadlineMillis, boolean isPaid) {}
+
+    static final Table<String, Order> ORDERS = Table.of("orders", String.class, Jackson2Codec.of(Order.class));
+
     private static String idOf(Place place) {
-        return place.customer() + "-" + place.key();
+        if (place.key() == null || place.key().isEmpty()) {
+            throw new Rejected("BAD_IDEMPOTENCY_KEY", "an order needs a key");
+        }
+        return place.customer() + ":" + place.key();
     }
 
     @Override

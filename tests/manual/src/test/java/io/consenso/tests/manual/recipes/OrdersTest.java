@@ -16,6 +16,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import io.consenso.testkit.trial.StateMachineDriver;
 import io.consenso.tests.fixtures.FreePorts;
@@ -32,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 class OrdersTest {
     private static final PeerId SELF = PeerId.of("a");
@@ -55,6 +58,35 @@ class OrdersTest {
             assertThatThrownBy(() -> orders.propose(tooLate)).hasMessageContaining("expired");
             assertThat(orders.propose(inTime)).as("a retry").isEqualTo("paid for tea");
         }
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    void anOrderWithoutAKeyIsRejected(String key) {
+        try (var orders = StateMachineDriver.start(Raft.engine(), Orders.SCHEMA, Orders::new)) {
+            assertThatThrownBy(() -> orders.propose(new Place(7, key, "tea")))
+                    .hasMessageContaining("BAD_IDEMPOTENCY_KEY");
+            assertThat(storedOrders(orders)).isZero();
+        }
+    }
+
+    @Test
+    void twoCustomersNeverShareAKey() {
+        try (var orders = StateMachineDriver.start(Raft.engine(), Orders.SCHEMA, Orders::new)) {
+            List<String> ids = new ArrayList<>();
+            for (long customer : List.of(1L, 11L, -1L)) {
+                for (String key : List.of("1", "11", ":1", "1:1", "-1", "null")) {
+                    ids.add(orders.propose(new Place(customer, key, "tea")));
+                }
+            }
+            assertThat(ids).doesNotHaveDuplicates();
+            assertThat(storedOrders(orders)).isEqualTo(ids.size());
+        }
+    }
+
+    private static long storedOrders(StateMachineDriver<?, ?, ?, ?> orders) {
+        return orders.read(
+                TableView.class, view -> view.scan(Orders.ORDERS.all()).count());
     }
 
     @Test

@@ -4,7 +4,9 @@ package io.consenso.tests.manual.recipes;
 
 import static io.consenso.tests.fixtures.RealGroup.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.ConsensusException.Rejected;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.raft.Raft;
@@ -29,6 +31,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 class OutboxTest {
     private static final List<String> HEALTHY = List.of("anna", "bert", "cleo");
@@ -57,6 +61,16 @@ class OutboxTest {
             outbox.restart();
             outbox.advance(Duration.ofSeconds(1));
             assertThat(outbox.events()).endsWith(notice("dead", 0), notice("dead", 1), notice("dead", 1));
+        }
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    void aNoticeWithoutAnIdIsRejected(String id) {
+        try (var outbox = StateMachineDriver.start(Raft.engine(), Outbox.SCHEMA, Outbox::new)) {
+            assertThatThrownBy(() -> outbox.propose(new Notice("anna", id, "text")))
+                    .isInstanceOf(Rejected.class);
+            assertThat(outbox.events()).isEmpty();
         }
     }
 

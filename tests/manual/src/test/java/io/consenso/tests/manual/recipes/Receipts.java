@@ -15,12 +15,8 @@ import java.time.Duration;
 import java.util.List;
 
 /** Keeps each receipt for 30 days. */
-final class Receipts extends RocksStateMachine<Receipts.Change, Bytes, String, Bytes> {
+class Receipts extends RocksStateMachine<Receipts.Change, Bytes, String, Bytes> {
     sealed interface Change {}
-
-    record Add(String id) implements Change {}
-
-    record Sweep() implements Change {}
 
     static final Schema<Change, Bytes, String, Bytes> SCHEMA = Schema.of(Jackson2Codec.of(Change.class), Codec.UTF8);
 
@@ -29,6 +25,10 @@ final class Receipts extends RocksStateMachine<Receipts.Change, Bytes, String, B
     }
 
     // tag::sweep[]
+    record Add(String id) implements Change {}
+
+    record Sweep() implements Change {}
+
     record Receipt(long createdMillis) {}
 
     static final long KEEP_MILLIS = Duration.ofDays(30).toMillis();
