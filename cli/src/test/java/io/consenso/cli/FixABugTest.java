@@ -114,7 +114,7 @@ class FixABugTest {
         PartitionedNodes.until(() -> replicas.get("a").status().version().application() == 2);
         assertThat(deposit(300)).isEqualTo(579);
         shell.await(0, command("check"));
-        shell.await(0, command("log"), "  100\n", "  200\n", "  300\n");
+        shell.await(0, command("log"), "  100\n", "  200\n", "(version) application 2", "  300\n");
 
         options.version(1);
         restore(command("restore"), tables -> 10);
