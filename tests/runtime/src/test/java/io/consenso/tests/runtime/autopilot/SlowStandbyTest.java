@@ -11,14 +11,36 @@ import io.consenso.internal.metrics.ReplicaFigures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the voters serve as before while all stand-bys have a fault. */
+/** Tests that the voters serve as before while all stand-bys are far away or have a fault. */
 class SlowStandbyTest extends SitesTest {
     private static final String COMMAND = "x".repeat(200);
+
+    /** Prints the ratio that docs/reference/performance.md gives. */
+    @Test
+    void distant() {
+        prepareSites();
+        want(Set.copyOf(cluster.peers()), FIRST, Set.of());
+        boot(1, 2, 3);
+        awaitRoles(FIRST, Set.of());
+        propose(n(1), "first");
+        run(1_000);
+        double without = load(10).getAverage();
+
+        want(Set.copyOf(cluster.peers()), FIRST, SECOND);
+        boot(4, 5, 6);
+        awaitRoles(FIRST, SECOND);
+        double ratio = load(10).getAverage() / without;
+
+        System.out.printf(Locale.ROOT, "mean latency, divided by that without stand-bys: %.2f%n", ratio);
+        assertThat(ratio).isLessThan(1.1);
+    }
 
     @Test
     void absent() {
