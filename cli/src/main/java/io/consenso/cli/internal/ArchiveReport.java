@@ -86,7 +86,11 @@ public record ArchiveReport(List<History> histories, List<String> missing) {
                         .toList());
     }
 
-    /** Each must see the other as live, because a history that has stopped sees its successor too. */
+    /**
+     * Returns the other histories that are being written at the same time as this one. Suppose that history A has stopped,
+     * and a restore has begun B. A search from A finds B, because B was written after A began. A search from B does not
+     * find A, because A was not written after B began. So we report a pair only if the searches from both sides agree.
+     */
     private static List<String> liveBeside(ArchivedHistory history, LiveHistories live) throws IOException {
         long nowMillis = System.currentTimeMillis();
         List<String> others = new ArrayList<>();

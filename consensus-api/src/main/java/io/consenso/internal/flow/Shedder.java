@@ -58,7 +58,9 @@ public final class Shedder {
         long spareNanos = deadlineNanos - nowNanos - Math.min(answerNanos, timeoutNanos / 3);
         boolean isOutOfTime = isStanding && spareNanos <= 0;
         if (isOutOfTime && arrivedNanos >= excessAtNanos) {
-            // The counts mislead, for example because the requests have become more costly.
+            // By the counts, the queue has served requests as fast as they came since before this one arrived. Yet this
+            // request is out of time, for example because requests have become more expensive. So the overload goes on.
+            // Restart the count, so that all waiting requests are part of the excess and can be displaced.
             slack = 0;
             excessAtNanos = nowNanos;
         }

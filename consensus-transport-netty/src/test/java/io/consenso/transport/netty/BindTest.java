@@ -162,7 +162,7 @@ class BindTest {
         assertThat(transport.tryRun(() -> {})).isFalse();
     }
 
-    /** The event loop once failed when the transport was closed directly after binding. */
+    /** Closes each transport directly after binding. If it still held the port, the next bind would throw. */
     @Test
     void aClosedTransportHasReleasedItsPort() throws IOException {
         Map<PeerId, InetSocketAddress> addresses = Cluster.freeAddresses(List.of(A));

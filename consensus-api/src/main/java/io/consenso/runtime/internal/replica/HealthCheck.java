@@ -44,7 +44,11 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         return joined(warnings());
     }
 
-    /** Fills in the health and the advice. That of a ready replica includes the holds, which have no field. */
+    /**
+     * Fills in the health and the advice of the report. The report has no field for what commands are waiting for. So if
+     * the replica has no problem, that text is added to the advice. Otherwise it is among the explanations of the problem,
+     * once a command is late.
+     */
     void describe(MemberReport.Builder report) {
         Findings found = find(true);
         List<String> warnings = warnings();

@@ -24,7 +24,10 @@ final class ExceptionLog {
     private final ReplicaContext context;
     private final Backoff minute = Backoff.every(Duration.ofMinutes(1));
 
-    /** When each kind of the last hour was logged. The limit of the lines bounds it. */
+    /**
+     * The time at which each kind of exception was logged, by the hash from {@link #kindOf}. An entry is removed after an
+     * hour, and at most {@link #LINES_PER_MINUTE_MAX} are added in a minute. So the map has at most about 600 entries.
+     */
     private final Map<Long, Long> loggedAtNanos = new LinkedHashMap<>();
 
     private int lines;

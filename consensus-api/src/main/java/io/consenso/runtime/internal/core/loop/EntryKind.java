@@ -30,7 +30,10 @@ public enum EntryKind {
     VERSION(Set.of(PROPOSALS)),
     /** Sets the identity of the group, and may also raise its version. */
     IDENTITY(Set.of(PROPOSALS), Field.TIME),
-    /** A part has outcomes itself, so a series of parts needs seals. */
+    /**
+     * One part of a migration. It writes rows, so it has an outcome that the replicas compare with a later seal. Many parts
+     * can follow each other without a command in between, so each part carries the seal for the entries before it.
+     */
     MIGRATION(Set.of(PROPOSALS), Field.SAME_VERSION, Field.SEAL),
     /** Only lengthens the log. */
     EMPTY(Set.of(PROPOSALS), Field.SAME_VERSION);

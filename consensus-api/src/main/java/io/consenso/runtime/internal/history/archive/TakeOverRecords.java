@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records in the archive which histories this one has ended, and asks for the {@link HistoryFence} whether this one has
- * ended itself. Loop lane only, unless a method says otherwise.
+ * Writes and reads the records of take-overs in the archive. A take-over begins a new history of the group and ends the
+ * former ones, whose members may still be running. If this replica's history began with a take-over, this class marks the
+ * former histories as ended. It also checks whether another take-over has ended this replica's history, and passes the
+ * result to the {@link HistoryFence}. Loop lane only, unless a method says otherwise.
  *
- * <p>Each request costs money. So a member asks at its start, and then in each interval in which it has committed entries.
- * Otherwise it asks once a minute, unless it follows a leader.
+ * <p>A store such as S3 bills each request, so a member checks only as often as necessary. It checks at its start, and
+ * then once per {@link HistoryFence#INTERVAL} while it commits entries. Without new entries, a leader or a member that
+ * knows no leader checks once a minute, and a follower does not check at all.
  */
 final class TakeOverRecords {
     private static final long IDLE_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();

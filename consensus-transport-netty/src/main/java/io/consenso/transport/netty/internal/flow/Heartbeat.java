@@ -97,7 +97,8 @@ public final class Heartbeat {
         } else if (isTick && silentTicks >= SILENT_TICKS_BEFORE_PING) {
             outbox.sendPing();
         } else if (!outbox.hasWritten()) {
-            // This also writes the frames whose sender has failed to schedule that.
+            // If a sender ran out of memory while it scheduled a write, its frame is still in the queue. This call
+            // writes such frames too, so they do not have to wait for the next sender.
             outbox.sendHeartbeat();
         }
     }

@@ -141,7 +141,11 @@ public final class SharedSpace {
         return Math.max(PAUSE_NANOS_MIN, Math.min(PAUSE_NANOS_MAX, isHolding ? PAUSE_NANOS_MAX / 10 : spare));
     }
 
-    /** An abort waits for the queued compactions of its database, and they wait for those of the others. */
+    /**
+     * Stops or resumes the compactions of all databases, with one thread for each database. An abort blocks until the
+     * queued compactions of its database have left the shared pool. If we aborted one database at a time, it would wait
+     * for the compactions of the others, while they fill the disk.
+     */
     private void applyHold() throws InterruptedException {
         boolean isHeld = isHolding;
         List<Thread> changes = databases.stream()
