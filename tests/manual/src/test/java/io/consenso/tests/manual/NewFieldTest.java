@@ -26,9 +26,9 @@ class NewFieldTest {
     private static final Schema<Long, Bytes, Long, Bytes> SCHEMA = Schema.of(Codec.LONG, Codec.LONG);
 
     private static final class Released extends RocksStateMachine<Long, Bytes, Long, Bytes> {
-        record Job(String queue, String text, long addedMillis) {}
+        record OldJob(String queue, String text, long addedMillis) {}
 
-        static final Table<Long, Job> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(Job.class));
+        static final Table<Long, OldJob> JOBS = Table.of("jobs", Codec.LONG, Jackson2Codec.of(OldJob.class));
 
         Released() {
             super(SCHEMA, JOBS);
@@ -36,7 +36,7 @@ class NewFieldTest {
 
         @Override
         protected Long apply(Long id, Tables tables, CommandContext<Long, Bytes> context) {
-            tables.put(JOBS, id, new Job("mail", "hello", context.timeMillis()));
+            tables.put(JOBS, id, new OldJob("mail", "hello", context.timeMillis()));
             return id;
         }
     }
