@@ -33,8 +33,12 @@ class FeatureEntriesTest {
     void onlyEntriesThatCompleteWorkOrFreeSpacePassHeldProposals() {
         leader.loop().holds().create("a test", Holds.Scope.PROPOSALS).set(true);
 
-        assertThat(allowedOn(leader)).containsExactly(EntryKind.AWAITED_SEAL, EntryKind.CONSUMER_REMOVAL);
+        assertThat(allowedOn(leader))
+                .containsExactly(EntryKind.AWAITED_SEAL, EntryKind.CONSUMER_REMOVAL, EntryKind.EXPIRY);
         assertThat(leader.loop().entries().tryAppend(EntryKind.EMPTY)).isFalse();
+
+        leader.loop().holds().create("a test", Holds.Scope.EXPIRY).set(true);
+        assertThat(allowedOn(leader)).containsExactly(EntryKind.AWAITED_SEAL, EntryKind.CONSUMER_REMOVAL);
     }
 
     @Test
