@@ -104,8 +104,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--supported-version",
-            hidden = true,
-            description = "The newest version of commands that this build supports. For tests of upgrades.")
+            description = "The newest version of commands to accept. By default, --library-version decides it.")
     private Integer supportedVersion;
 
     @Option(
