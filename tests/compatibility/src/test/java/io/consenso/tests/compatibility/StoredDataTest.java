@@ -44,7 +44,23 @@ class StoredDataTest {
         List<Sample> samples = Sample.all();
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
-                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L, "0.4", 54L, "0.5", 68L, "0.6", 68L, "0.7", 80L));
+                .isEqualTo(Map.of(
+                        "0.1",
+                        12L,
+                        "0.2",
+                        20L,
+                        "0.3",
+                        36L,
+                        "0.4",
+                        54L,
+                        "0.5",
+                        68L,
+                        "0.6",
+                        68L,
+                        "0.7",
+                        80L,
+                        Releases.NEXT,
+                        6L));
         try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
