@@ -9,26 +9,42 @@ import org.jspecify.annotations.Nullable;
 
 /** The query that runs on the calling thread. Queries share their views, so a view cannot know it. */
 public final class RunningQuery {
-    private static final ThreadLocal<@Nullable Future<?>> ANSWER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable RunningQuery> CURRENT = new ThreadLocal<>();
 
-    private RunningQuery() {}
+    private final @Nullable Future<?> answer;
+    private final HeapGuard heap = new HeapGuard();
 
-    /** Runs a query that is useless as soon as this future is done. */
-    public static <T> T run(Future<?> answer, Supplier<T> query) {
-        Future<?> outer = ANSWER.get();
-        ANSWER.set(answer);
+    private RunningQuery(@Nullable Future<?> answer) {
+        this.answer = answer;
+    }
+
+    /** Runs a query that is useless as soon as this future is done. Without a future, it has no deadline. */
+    public static <T> T run(@Nullable Future<?> answer, Supplier<T> query) {
+        RunningQuery outer = CURRENT.get();
+        CURRENT.set(new RunningQuery(answer));
         try {
             return query.get();
         } finally {
-            ANSWER.set(outer);
+            CURRENT.set(outer);
         }
     }
 
-    /** Throws if the query of this thread has passed its deadline, or is cancelled. Reads no clock. */
-    public static void requireAwaited() {
-        Future<?> answer = ANSWER.get();
-        if (answer != null && answer.isDone()) {
+    /** Notes that the query of this thread, if there is one, has read this many bytes into the heap. */
+    public static void noteRead(long bytes) {
+        RunningQuery query = CURRENT.get();
+        if (query != null) {
+            query.heap.noteRead(bytes);
+        }
+    }
+
+    /** Throws if the query of this thread has passed its deadline, is cancelled, or has filled the heap. Reads no clock. */
+    public static void requireMayContinue() {
+        RunningQuery query = CURRENT.get();
+        if (query == null) {
+            return;
+        } else if (query.answer != null && query.answer.isDone()) {
             throw new ConsensusException.Overloaded("the query has passed its deadline, or is cancelled");
         }
+        query.heap.requireRoom();
     }
 }

@@ -104,8 +104,8 @@ final class RuntimeMutants {
                         "failed-write-reported-as-durable",
                         "A failed write is never reported as durable.",
                         "LogLane",
-                        "// It is unknown whether the storage has written the batches. failure = Optional.of(t);",
-                        ""),
+                        "// It is unknown whether the storage has written the batches. fail(writes, t);",
+                        "writes.forEach(this::report);"),
                 mutant(
                         "failed-write-does-not-halt",
                         "A replica halts after a failed write.",

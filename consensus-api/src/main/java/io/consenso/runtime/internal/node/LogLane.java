@@ -15,8 +15,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -38,10 +38,10 @@ public final class LogLane {
     private final SpaceReserve space = new SpaceReserve();
     private final Histogram latency = new Histogram();
 
-    private List<Write> waiting = new ArrayList<>();
+    private List<Write> waiting = List.of();
     private final HeldWrites held = new HeldWrites();
     private volatile boolean isHolding;
-    private volatile Optional<Throwable> failure = Optional.empty();
+    private volatile @Nullable Throwable failure;
     private volatile long writingSinceNanos = NOT_WRITING;
     private boolean isCheckDue;
 
@@ -108,6 +108,8 @@ public final class LogLane {
     public void write(
             String group, Log.Batch batch, boolean isParallel, Runnable onDurable, Consumer<Throwable> onFailure) {
         synchronized (this) {
+            // The list is created here, where an error halts the group. On the lane, nobody would learn of it.
+            waiting = waiting.isEmpty() ? new ArrayList<>() : waiting;
             waiting.add(new Write(new GroupBatch(group, batch), onDurable, onFailure));
             if (waiting.size() == 1) {
                 handOver(isParallel);
@@ -138,7 +140,7 @@ public final class LogLane {
 
     /** Returns whether a write has failed, which fails all later ones too. Any thread. */
     public boolean hasFailed() {
-        return failure.isPresent();
+        return failure != null;
     }
 
     public SpaceReserve space() {
@@ -174,8 +176,7 @@ public final class LogLane {
         try {
             held.addAll(writes);
         } catch (Throwable t) {
-            failure = Optional.of(t);
-            writes.forEach(this::report);
+            fail(writes, t);
         }
         isHolding = true;
         space.exhausted();
@@ -184,12 +185,12 @@ public final class LogLane {
 
     private void writeHeld() {
         try {
-            List<GroupBatch> compactions = failure.isEmpty() ? held.compactions(storage) : List.of();
+            List<GroupBatch> compactions = failure == null ? held.compactions(storage) : List.of();
             if (!compactions.isEmpty()) {
                 storage.write(compactions);
             }
         } catch (Throwable t) {
-            failure = Optional.of(t);
+            failure = t;
         }
         while (!held.isEmpty()) {
             List<Write> next = held.next();
@@ -206,8 +207,16 @@ public final class LogLane {
         List<Write> writes;
         synchronized (this) {
             writes = waiting;
-            waiting = new ArrayList<>();
+            waiting = List.of();
         }
+        try {
+            writeInParts(writes);
+        } catch (OutOfMemoryError e) {
+            fail(writes, e);
+        }
+    }
+
+    private void writeInParts(List<Write> writes) {
         int from = 0;
         while (from < writes.size()) {
             int to = endOfWrite(writes, from);
@@ -241,8 +250,7 @@ public final class LogLane {
             return false;
         } catch (Throwable t) {
             // It is unknown whether the storage has written the batches.
-            failure = Optional.of(t);
-            writes.forEach(this::report);
+            fail(writes, t);
         }
         return true;
     }
@@ -256,7 +264,7 @@ public final class LogLane {
                 synced |= write.batch().batch().mustBeDurable();
             }
         }
-        if (failure.isPresent() || batches.isEmpty()) {
+        if (failure != null || batches.isEmpty()) {
             writes.forEach(this::report);
         } else {
             write(batches, synced, writes);
@@ -283,13 +291,22 @@ public final class LogLane {
         writes.forEach(this::report);
     }
 
+    /** Allocates nothing, so that the groups also halt if the heap is full. */
+    private void fail(List<Write> writes, Throwable cause) {
+        failure = cause;
+        for (int i = 0; i < writes.size(); i++) {
+            report(writes.get(i));
+        }
+    }
+
     /**
      * Calls the callback of a write. An exception in the callback of one group must not prevent the callbacks of other
      * groups.
      */
     private void report(Write write) {
-        if (failure.isPresent()) {
-            write.onFailure().accept(failure.get());
+        Throwable cause = failure;
+        if (cause != null) {
+            write.onFailure().accept(cause);
             return;
         }
         try {

@@ -126,6 +126,15 @@ public final class ReplicaContext {
         return new ConsensusException.Halted("replica " + name() + " halted: " + cause, cause);
     }
 
+    /** Returns whether the fault or one of its first causes is an {@link OutOfMemoryError}. Allocates nothing. */
+    public static boolean isOutOfMemory(Throwable fault) {
+        Throwable cause = fault;
+        for (int depth = 0; depth < 8 && cause != null && !(cause instanceof OutOfMemoryError); depth++) {
+            cause = cause.getCause();
+        }
+        return cause instanceof OutOfMemoryError;
+    }
+
     public PeerId self() {
         return node.self();
     }

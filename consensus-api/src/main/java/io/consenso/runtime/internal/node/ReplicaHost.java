@@ -147,6 +147,11 @@ public final class ReplicaHost implements Host {
             }
         }
 
+        /** Submits a task of a replica that has halted, so that a failure could not halt it again. */
+        public void executeOrThrow(Runnable task) {
+            lane.execute(guarded(task));
+        }
+
         @Override
         public void defer(Runnable task) {
             try {

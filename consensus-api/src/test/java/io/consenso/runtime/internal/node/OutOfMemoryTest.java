@@ -11,6 +11,7 @@ import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
+import io.consenso.spi.StorageFullException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,22 @@ final class OutOfMemoryTest {
         lane.write("b", batch, true, () -> {}, halted::add);
         runTasks();
         assertThat(halted).hasSize(2).allMatch(OutOfMemoryError.class::isInstance);
+    }
+
+    @Test
+    void errorOutsideTheStorageHaltsTheGroupsOfTheWrite() {
+        Storage full = new NoStorage() {
+            @Override
+            public void write(List<GroupBatch> batches) throws StorageFullException {
+                hasMemory = false;
+                throw new StorageFullException("thrown by the test");
+            }
+        };
+        LogLane lane = new LogLane(full, scarce);
+        Log.Batch batch = new Log.Batch(Optional.of(Bytes.EMPTY), OptionalLong.empty(), List.of(), Optional.empty());
+        lane.write("a", batch, true, () -> {}, halted::add);
+        runTasks();
+        assertThat(halted).singleElement().isInstanceOf(OutOfMemoryError.class);
     }
 
     /** A storage needs memory for a whole write, and after a slow write many groups may wait. */
@@ -164,7 +181,7 @@ final class OutOfMemoryTest {
         }
 
         @Override
-        public void write(List<GroupBatch> batches) {
+        public void write(List<GroupBatch> batches) throws StorageFullException {
             throw new OutOfMemoryError("thrown by the test");
         }
 

@@ -10,6 +10,7 @@ import io.consenso.storage.rocksdb.internal.state.batch.Scan;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.inspect.TableInspector;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import io.consenso.storage.rocksdb.internal.state.rows.Row;
 import io.consenso.storage.rocksdb.proto.StateManifest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -85,7 +86,9 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
         lifecycle.readLock().lock();
         try {
             requireUnreleased();
-            return database.get(snapshot, family, key);
+            byte[] value = database.get(snapshot, family, key);
+            RunningQuery.noteRead(value == null ? 0 : Row.size(key, value));
+            return value;
         } finally {
             lifecycle.readLock().unlock();
         }
@@ -110,7 +113,11 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
                 lifecycle.readLock().lock();
                 try {
                     requireUnreleased();
-                    return database.read(snapshot, family, keys, rowsMax, target);
+                    boolean hasMore = database.read(snapshot, family, keys, rowsMax, target);
+                    RunningQuery.noteRead(target.stream()
+                            .mapToLong(row -> Row.size(row.getKey(), row.getValue()))
+                            .sum());
+                    return hasMore;
                 } finally {
                     lifecycle.readLock().unlock();
                 }
@@ -176,7 +183,7 @@ final class SnapshotView implements TableView, Indexes.Rows, FrozenRows, Inspect
     }
 
     private void requireUnreleased() {
-        RunningQuery.requireAwaited();
+        RunningQuery.requireMayContinue();
         if (isReleased) {
             throw new IllegalStateException("the view can be used only during the call that received it");
         }

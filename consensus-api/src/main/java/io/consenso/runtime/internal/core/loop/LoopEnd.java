@@ -26,8 +26,9 @@ public final class LoopEnd {
     private Supplier<CompletableFuture<?>> handOver = () -> CompletableFuture.completedFuture(true);
     private volatile boolean isStopping;
 
-    /** Created in advance, because the fault may be a lack of memory. */
-    private final Runnable halting = this::finishHalt;
+    // Created in advance, because the heap may be full when the replica halts.
+    private final Runnable submitting;
+    private final Runnable logging = this::logHalt;
 
     private volatile @Nullable Throwable fault;
 
@@ -39,6 +40,8 @@ public final class LoopEnd {
         context = loop.context();
         lane = loop.lane();
         this.readAhead = readAhead;
+        submitting = lane.submitterOf(this::finishHalt);
+        HeapReserve.fill();
     }
 
     /** Sets what {@link #prepareStop} begins and waits for. Call it before the start. */
@@ -79,7 +82,7 @@ public final class LoopEnd {
         // called again.
         lane.stop();
         fault = cause;
-        lane.lane().execute(halting);
+        HeapReserve.run(submitting);
     }
 
     /**
@@ -100,14 +103,29 @@ public final class LoopEnd {
         if (ended || cause == null) {
             return;
         }
+        if (ReplicaContext.isOutOfMemory(cause)) {
+            // A step that runs out of memory halfway can lose the futures that it has taken from their queue.
+            HeapReserve.makeRoom();
+        }
+        try {
+            HeapReserve.run(logging);
+        } finally {
+            failCalls(cause);
+        }
+    }
+
+    private void logHalt() {
+        LOG.error("{}: halted", context.name(), fault);
+    }
+
+    private void failCalls(Throwable cause) {
         ConsensusException.Halted reason = context.haltedFault(cause);
-        end(reason);
+        HeapReserve.run(() -> end(reason));
         try {
             loop.apply().halt(reason);
             context.callbacks().tell(listener -> listener.onHalted(cause));
-            LOG.error("{}: halted", context.name(), cause);
         } finally {
-            stopTasks(reason);
+            HeapReserve.run(() -> stopTasks(reason));
         }
     }
 

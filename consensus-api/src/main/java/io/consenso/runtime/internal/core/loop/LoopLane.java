@@ -71,6 +71,12 @@ public final class LoopLane {
         return lane;
     }
 
+    /** Returns an action that submits the task without allocating. If it fails, it throws and does not halt the replica. */
+    Runnable submitterOf(Runnable task) {
+        Runnable repeated = lane.repeated(task);
+        return () -> lane.executeOrThrow(repeated);
+    }
+
     /** Adds an input for the next run. Any thread. */
     public void submit(Inbox.Input input) {
         submit(input, Place.HERE);

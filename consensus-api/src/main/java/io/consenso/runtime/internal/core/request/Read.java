@@ -48,6 +48,9 @@ public final class Read {
     /** Set if the query is shed. It then throws this in place of running. */
     ConsensusException.@Nullable Overloaded refusal;
 
+    /** Whether the state machine or a view has got the query. */
+    volatile boolean hasBegun;
+
     long beganNanos;
     long grantedNanos = Long.MIN_VALUE;
     private boolean hasOwnDeadline;
@@ -108,14 +111,14 @@ public final class Read {
 
     /** Returns the answer of the state machine. Apply lane. */
     public Bytes runOn(ReplicatedState machine) {
-        requireWanted();
+        begin();
         if (atBarrier != null) {
             atBarrier.run();
         }
-        return isBarrier() ? Bytes.EMPTY : machine.query(query);
+        return isBarrier() ? Bytes.EMPTY : RunningQuery.run(null, () -> machine.query(query));
     }
 
-    private void requireWanted() {
+    private void begin() {
         if (refusal != null) {
             // A client that may wait longer than this replica can still succeed with a repetition.
             boolean isFinal = remote != null && (hasOwnDeadline || remote.waitNanos() == timeoutNanos());
@@ -123,6 +126,7 @@ public final class Read {
         } else if (remote != null) {
             remote.check().run();
         }
+        hasBegun = true;
     }
 
     /** Lets a barrier run a task on the apply lane. Call it before the barrier is submitted. */
@@ -150,13 +154,13 @@ public final class Read {
 
     /** Returns the answer of a view. */
     public Bytes runOn(StateView view) {
-        requireWanted();
+        begin();
         Function<StateView, Bytes> reader = function;
         if (reader == null) {
             return RunningQuery.run(future, () -> view.query(query));
         }
         // A function may have effects, such as an export. Only a deadline that it has asked for ends it.
-        return hasOwnDeadline ? RunningQuery.run(future, () -> reader.apply(view)) : reader.apply(view);
+        return RunningQuery.run(hasOwnDeadline ? future : null, () -> reader.apply(view));
     }
 
     /** Returns whether its future can have callbacks of the application. */

@@ -4,14 +4,17 @@ package io.consenso.tests.runtime.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.ForwardingHost;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
+import io.consenso.tests.runtime.fixture.Warnings;
 import org.junit.jupiter.api.Test;
 
-/** Tests a replica whose apply lane has no memory for a task. */
+/** Tests a replica whose lanes have no memory for a task. */
 class RefusedTaskTest extends ReplicaTest {
     private boolean refusesNext;
 
@@ -39,6 +42,33 @@ class RefusedTaskTest extends ReplicaTest {
         @Override
         public void close() {
             lane.close();
+        }
+    }
+
+    @Test
+    void aHaltWhoseOwnTaskIsRefusedIsLoggedAndEndsTheCalls() {
+        prepare(1, 1);
+        cluster.host((node, host) -> new ForwardingHost(host) {
+                    @Override
+                    public Lane lightLane(String name) {
+                        return name.endsWith("-loop") ? new RefusingLane(super.lightLane(name)) : super.lightLane(name);
+                    }
+                })
+                .start();
+        PeerId only = cluster.awaitLeader(SOON);
+        var waiting = cluster.query(only, Bytes.EMPTY, ReadMode.atLeast(1_000));
+        hooks(only).apply = command -> {
+            refusesNext = true;
+            throw new OutOfMemoryError("expected by the test");
+        };
+
+        try (Warnings warnings = new Warnings()) {
+            var command = send(only, "fills the heap");
+
+            assertThat(failureOf(waiting)).isInstanceOf(ConsensusException.Halted.class);
+            assertThat(failureOf(command)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
+            assertThat(refusesNext).isFalse();
+            assertThat(warnings.take()).containsOnlyOnce(GROUP + "/" + only + ": halted");
         }
     }
 
