@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A slow query that followed the leader would block one member after the other. So when a query gets another target,
  * the client first asks its replica to withdraw it. The replica does so unless the query has begun. If the replica is
  * silent, or too old to understand the question, the query moves after a short time.
+ *
+ * <p>A query that fills the heap first pauses its member, and may then halt it. So a query that has begun stays with a
+ * silent member whose process still exists, and fails if that member halts for lack of memory.
  */
 final class Calls {
     /** How long a replica may work on a snapshot or a change of the members. */
@@ -46,6 +49,9 @@ final class Calls {
 
     /** How long a query that has begun stays with a silent replica. Covers two questions, because one may be lost. */
     private static final long SILENCE_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
+    /** How long it stays if the process of that replica still exists. */
+    private static final long PAUSE_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
     private final Routes routes;
     private final Map<Long, Call> open = new LinkedHashMap<>();
@@ -73,7 +79,7 @@ final class Calls {
         }
     }
 
-    private static final class Call {
+    private final class Call {
         private final ClientRequest.Builder request;
         private final Target target;
         private final Caller caller;
@@ -158,7 +164,14 @@ final class Calls {
             long waitNanos = Math.min(timeoutNanos / 4, hasBegun ? SILENCE_NANOS_MAX : WITHDRAWAL_NANOS_MAX);
             return sentTo.isPresent()
                     && (hasBegun || !isDeclined)
-                    && nowNanos - unconfirmedSinceNanos.orElse(nowNanos) < waitNanos;
+                    && nowNanos - unconfirmedSinceNanos.orElse(nowNanos)
+                            < (mayStillRun() ? PAUSE_NANOS_MAX : waitNanos);
+        }
+
+        boolean mayStillRun() {
+            return hasBegun
+                    && runsOnOneReplica()
+                    && sentTo.filter(routes::isListening).isPresent();
         }
 
         /** Returns the peer that should have the query now, and begins its withdrawal if that is not the target. */
@@ -386,6 +399,16 @@ final class Calls {
                 onLocation(from, reply, nowNanos);
             }
             return;
+        } else if (reply.getFailure().getOutOfMemory()
+                && call.hasBegun
+                && call.runsOnOneReplica()
+                && call.sentTo.equals(Optional.of(from))) {
+            // The member has refused a repetition. The first copy has begun there, and may have caused the halt.
+            giveUp(
+                    call,
+                    new ConsensusException.Rejected(
+                            ForeignText.line(reply.getFailure().getMessage())));
+            return;
         } else if (isRepeatedAfter(reply.getFailure(), call)) {
             if (call.sentTo.equals(Optional.of(from))) {
                 call.isDeclined = true;
@@ -447,7 +470,7 @@ final class Calls {
         return new ConsensusException.NotLeader(message, routes.leader().map(routes::nameOf));
     }
 
-    void disconnected(PeerId peer) {
+    void disconnected(PeerId peer, long nowNanos) {
         windows.remove(peer);
         for (Call call : List.copyOf(open.values())) {
             if (!call.sentTo.equals(Optional.of(peer))) {
@@ -455,6 +478,9 @@ final class Calls {
             }
             if (call.mayHaveChanged()) {
                 giveUp(call, routes.unanswered());
+            } else if (call.mayStillRun()) {
+                // This counts as a long silence, so the query moves as soon as the process turns out to be gone.
+                call.unconfirmedSinceNanos = OptionalLong.of(nowNanos - SILENCE_NANOS_MAX);
             } else {
                 call.sentTo = Optional.empty();
             }

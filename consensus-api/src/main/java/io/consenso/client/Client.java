@@ -504,7 +504,7 @@ public final class Client implements GroupCalls, AutoCloseable {
             lane.execute(() -> {
                 routes.forget(peer);
                 routes.watch().disconnected(peer);
-                calls.disconnected(peer);
+                calls.disconnected(peer, host.nanoTime());
                 proceed();
             });
         }

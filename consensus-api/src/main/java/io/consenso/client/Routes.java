@@ -254,6 +254,10 @@ final class Routes {
         }
     }
 
+    boolean isListening(PeerId peer) {
+        return transport.isListening(peer);
+    }
+
     /** Uses the peer again only after its next answer. */
     void forget(PeerId peer) {
         answers.remove(peer);

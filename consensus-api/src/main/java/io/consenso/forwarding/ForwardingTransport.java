@@ -72,6 +72,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public boolean isListening(PeerId peer) {
+        return transport.isListening(peer);
+    }
+
+    @Override
     public boolean mayAdminister(PeerId client) {
         return transport.mayAdminister(client);
     }

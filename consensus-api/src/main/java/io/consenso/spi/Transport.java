@@ -106,6 +106,15 @@ public interface Transport extends Closeable {
     }
 
     /**
+     * Returns whether the process of this peer seems to exist, even if it is paused: its machine has accepted the
+     * latest connection. A client leaves a running query with such a member, because the query may be filling its heap.
+     * Never blocks. By default, false.
+     */
+    default boolean isListening(PeerId peer) {
+        return false;
+    }
+
+    /**
      * Tries all addresses of these peers, and returns the peers at whose address anything answers, with that address. It
      * need not be the peer, and need not speak the protocol. Blocks for at most the timeout. By default, returns no
      * peer, so only frames show that a peer runs.

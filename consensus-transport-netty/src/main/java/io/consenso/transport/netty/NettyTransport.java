@@ -284,6 +284,12 @@ public final class NettyTransport implements Transport {
         return Optional.ofNullable(link(peer)).flatMap(Link::connectFailure);
     }
 
+    @Override
+    public boolean isListening(PeerId peer) {
+        Link link = link(peer);
+        return link != null && routes.containsKey(peer) && link.isListening();
+    }
+
     /**
      * Opens a TCP connection to each address of these peers, and closes it again. Also returns the peers that are
      * connected.

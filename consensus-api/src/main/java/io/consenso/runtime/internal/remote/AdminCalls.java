@@ -151,6 +151,7 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
         ClientFailure.Builder failure = ClientFailure.newBuilder()
                 .setKind(kind(cause, request))
                 .setBusy(request.hasQuery() && cause instanceof ConsensusException.Overloaded)
+                .setOutOfMemory(cause instanceof ConsensusException.Halted && ReplicaContext.isOutOfMemory(cause))
                 .setMessage(message);
         if (request.hasRemoveConsumer() && cause instanceof ConsensusException.ChangeRefused refused) {
             failure.setNotFound(refused.isNotFound());

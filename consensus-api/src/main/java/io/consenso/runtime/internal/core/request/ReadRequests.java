@@ -8,6 +8,7 @@ import io.consenso.ReadMode;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -194,11 +195,20 @@ public final class ReadRequests {
         return hasCancelled || !late.isEmpty();
     }
 
-    /** Fails all queries and refuses new ones. */
+    /**
+     * Fails all queries and refuses new ones. If memory has run out, a query that has begun may be the cause. It does not fail
+     * with {@code Halted}, because callers would then repeat it on another member, and halt that one too.
+     */
     void close(ConsensusException.Halted reason) {
         List<Read> all = reads.close(reason);
         remove(read -> true);
-        fail(all, reason);
+        boolean isOutOfMemory = ReplicaContext.isOutOfMemory(reason);
+        for (Read read : all) {
+            boolean isSuspect = isOutOfMemory && read.hasBegun && !read.isUrgent();
+            callbacks.fail(
+                    read.future(),
+                    isSuspect ? new OutOfMemoryError("while this query ran, " + reason.getMessage()) : reason);
+        }
     }
 
     private void fail(List<Read> failed, ConsensusException failure) {

@@ -289,10 +289,19 @@ public final class Dialer {
         connecting.addListener(done -> {
             if (done.isSuccess()) {
                 link.onAttempt(null);
+                connecting.channel().closeFuture().addListener(closed -> onClosed());
             } else {
                 failed(ForeignText.reason(done.cause()));
             }
         });
+    }
+
+    private void onClosed() {
+        if (!hasBeenUp
+                && System.nanoTime() - startedNanos
+                        < endpoint.options().handshakeTimeout().toNanos()) {
+            link.onAttemptClosed();
+        }
     }
 
     private void failed(String reason) {

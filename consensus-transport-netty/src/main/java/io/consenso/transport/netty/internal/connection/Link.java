@@ -22,6 +22,7 @@ public final class Link {
     private volatile @Nullable Connection current;
     private volatile String lastAddress = "";
     private volatile @Nullable String connectFailure;
+    private volatile boolean isListening;
     private volatile long contactNanos = System.nanoTime();
     private volatile long neededNanos = System.nanoTime();
     private @Nullable Choice choice;
@@ -87,6 +88,7 @@ public final class Link {
         }
         current = connection;
         connectFailure = null;
+        isListening = true;
         if (stale != null) {
             stale.close();
             receivers.disconnected(peer, this::reaches);
@@ -98,6 +100,17 @@ public final class Link {
     /** Records the end of an attempt to open a socket. The failure is null if it has succeeded. */
     void onAttempt(@Nullable String failure) {
         connectFailure = failure;
+        isListening = failure == null;
+    }
+
+    /** Records that a socket was closed before its handshake had timed out. A proxy does that if its target is down. */
+    void onAttemptClosed() {
+        isListening = false;
+    }
+
+    /** See {@link Transport#isListening}. */
+    public boolean isListening() {
+        return isListening;
     }
 
     public Optional<String> connectFailure() {

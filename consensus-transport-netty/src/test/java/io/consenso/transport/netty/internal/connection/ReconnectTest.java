@@ -105,6 +105,50 @@ class ReconnectTest {
     }
 
     @Test
+    void aPeerIsListeningWhileItIsPausedButNotWhenItIsGone() throws IOException {
+        NettyTransport a = cluster.start(
+                A,
+                options -> quick(options).toBuilder()
+                        .handshakeTimeout(Duration.ofMillis(500))
+                        .build());
+        cluster.start(B, ReconnectTest::quick);
+        cluster.awaitConnected();
+        assertThat(a.isListening(B)).isTrue();
+
+        cluster.get(B).close();
+        Await.sure("the process is gone", () -> !a.isListening(B));
+
+        try (ServerSocket paused = new ServerSocket()) {
+            paused.setSoTimeout(60_000);
+            paused.bind(cluster.address(B));
+            try (Socket unanswered = paused.accept()) {
+                unanswered.setSoTimeout(60_000);
+                unanswered.getInputStream().readAllBytes();
+                assertThat(a.isListening(B))
+                        .as("after a handshake without an answer")
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aPeerIsNotListeningIfAProxyClosesTheConnection() throws IOException {
+        try (ServerSocket proxy = new ServerSocket()) {
+            proxy.setSoTimeout(60_000);
+            proxy.bind(cluster.address(B));
+            NettyTransport a = cluster.start(
+                    A,
+                    options -> options.toBuilder()
+                            .reconnect(Duration.ofSeconds(2), Duration.ofSeconds(2))
+                            .build());
+            try (Socket accepted = proxy.accept()) {
+                Await.sure("the socket is open", () -> accepted.isConnected() && a.isListening(B));
+            }
+            Await.sure("the socket is closed", () -> !a.isListening(B));
+        }
+    }
+
+    @Test
     void aPeerThatStartsLaterIsConnectedAndLoggedOnce() throws IOException {
         try (LogCapture log = new LogCapture()) {
             AtomicInteger attempts = new AtomicInteger();

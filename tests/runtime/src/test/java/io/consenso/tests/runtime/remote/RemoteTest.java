@@ -9,10 +9,12 @@ import io.consenso.PeerId;
 import io.consenso.client.Admin;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The common part of the tests with a client that is not a member. */
@@ -20,6 +22,7 @@ abstract class RemoteTest extends ReplicaTest {
     static final PeerId REMOTE = PeerId.of("remote");
 
     ClientOptions limits = ClientOptions.defaults();
+    UnaryOperator<Transport> transport = UnaryOperator.identity();
     private @Nullable Client client;
 
     RemoteTest() {
@@ -34,7 +37,8 @@ abstract class RemoteTest extends ReplicaTest {
                 process.start();
             }
             run(1);
-            process.run(() -> client = Client.open(process.transport(), GROUP, limits, process.host()));
+            process.run(
+                    () -> client = Client.open(transport.apply(process.transport()), GROUP, limits, process.host()));
         }
         return process.call(() -> call.apply(requireNonNull(client)));
     }
