@@ -141,7 +141,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /**
-     * Calls {@link ReplicatedState#query} on this replica. A failed query has no effect, so it can always be retried.
+     * Calls {@link ReplicatedState#query} on this replica. A failed query has no effect, so it can be retried. Do not
+     * retry one that has failed with an {@link OutOfMemoryError}, because it may have halted this replica.
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {

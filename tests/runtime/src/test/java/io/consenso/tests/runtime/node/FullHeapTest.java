@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a {@link FullHeapNode} with 64 MiB of heap. */
+@Tag("long")
 @Tag("process")
 class FullHeapTest {
     @TempDir
