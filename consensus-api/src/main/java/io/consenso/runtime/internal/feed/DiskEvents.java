@@ -136,10 +136,14 @@ final class DiskEvents implements OlderEvents {
             return Long.MAX_VALUE;
         }
         long partMillis = Math.min(first.lastMillis(), first.firstMillis() + slackMillis);
-        return Math.max(partMillis, firstBlock == null ? keptMillis : firstBlock.lastMillis());
+        if (firstBlock != null) {
+            return Math.max(partMillis, firstBlock.lastMillis());
+        }
+        boolean hasMoreToTrim = first.firstMillis() < keptMillis - slackMillis;
+        return hasMoreToTrim ? keptMillis : partMillis;
     }
 
-    /** Drops some of the blocks before the last one of the first run. */
+    /** Drops the first blocks of the first run. Its last block stays, because {@link #dropWhile} drops that together with the run. */
     private void trimFirstRun(BiPredicate<Run, Long> mayGo) {
         Place before = Objects.requireNonNull(keptFrom);
         Place start = before;
@@ -168,7 +172,10 @@ final class DiskEvents implements OlderEvents {
         firstBlock = next;
     }
 
-    /** Describes the first block of a run. If its key has no times, it gets those of the run. The last block ends with the run. */
+    /**
+     * Describes the first block of a run. If its key has no times, it gets those of the run. The last block of a run always gets
+     * the run's last time, because it can go only when the whole run may.
+     */
     private static Run blockOf(Map.Entry<byte[], byte[]> row, Run run) {
         ByteBuffer key = ByteBuffer.wrap(row.getKey());
         Place end = new Place(key.getLong(), key.getInt());

@@ -19,6 +19,11 @@ public final class EventExpiry {
         retentionMillis = retention.toMillis();
     }
 
+    /** Any thread. */
+    public long retentionMillis() {
+        return retentionMillis;
+    }
+
     /** Sets what runs, on another lane, when events may go although no entry was applied. Any thread. */
     public void onRelease(Runnable listener) {
         store.onBurstEnd(listener);

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class KeptEvents {
     private static final int SEGMENT_BYTES_MAX = 32 << 10;
 
-    /** The objects of a segment. They count only if it ends before it is full, because it can then be very small. */
+    /**
+     * The heap that a segment takes besides its events. It counts towards {@link #bytes} only for a segment that has ended
+     * because of its span of time, which may contain a single short event.
+     */
     private static final int OVERHEAD_BYTES = 64;
 
     private final int segmentBytes;
@@ -76,7 +79,9 @@ final class KeptEvents {
     void add(long index, int ordinal, Bytes event, long millis) {
         int size = EventReader.encodedLength(index, ordinal, event);
         Segment last = segments.peekLast();
-        // A restored segment can have a longer span. All its events come with its last time, and stay together.
+        // A snapshot can have a segment with a longer span. restoreSegment passes the same time for all its events, so
+        // the
+        // second condition keeps them in one segment.
         if (last != null && millis > last.lastMillis && millis - last.firstMillis > spanMillis) {
             resize(last, last.length, OVERHEAD_BYTES);
             last = null;

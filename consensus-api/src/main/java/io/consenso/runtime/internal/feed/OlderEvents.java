@@ -24,7 +24,8 @@ interface OlderEvents {
 
     /**
      * Drops the first events that are older than this log time, as far as they are stored apart from later ones. Returns the
-     * time of the last event that must be old before a further call can drop anything, or {@link Long#MAX_VALUE}.
+     * time that {@code keptMillis} must pass before a further call drops more, or {@link Long#MAX_VALUE} without events. A
+     * result below {@code keptMillis} means that {@code mayGo} holds the first events back.
      *
      * @param isExact false if old events may stay a little longer, so that they can go in large parts
      * @param mayGo tests the end of the events to drop, and the size of the later ones

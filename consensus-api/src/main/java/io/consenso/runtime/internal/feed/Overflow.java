@@ -6,6 +6,7 @@ import io.consenso.ForeignText;
 import io.consenso.runtime.internal.feed.EventFile.Chunk;
 import java.io.IOError;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
@@ -185,7 +186,40 @@ final class Overflow implements OlderEvents {
     @Override
     public synchronized long dropBefore(long keptMillis, boolean isExact, BiPredicate<Place, Long> mayGo) {
         dropWhile((end, laterBytes) -> endOfFirstChunk() < keptMillis && mayGo.test(end, laterBytes));
+        if (isExact) {
+            leaveFileWithDroppedEvents();
+        }
         return endOfFirstChunk();
+    }
+
+    /** A file keeps the bytes of its dropped chunks until it is closed. So this copies its other chunks to a new file. */
+    private void leaveFileWithDroppedEvents() {
+        if (chunksByEnd.isEmpty()) {
+            replaceFile(null);
+        } else if (chunksByEnd.firstEntry().getValue().offset() > 0) {
+            try {
+                copyChunksOf(chunksByEnd.firstEntry().getValue().file());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private void copyChunksOf(EventFile old) throws IOException {
+        var copy = new EventFile(source.create(old.length()));
+        try {
+            for (Map.Entry<Place, Chunk> each : chunksByEnd.entrySet()) {
+                if (each.getValue().file().equals(old)) {
+                    each.setValue(copy.append(each.getValue().read(), null));
+                    old.release();
+                }
+            }
+        } finally {
+            copy.release();
+            if (old.equals(file)) {
+                replaceFile(null);
+            }
+        }
     }
 
     private long endOfFirstChunk() {
@@ -199,7 +233,9 @@ final class Overflow implements OlderEvents {
         keptFrom = first != null
                 ? first.start()
                 : unwritten.isEmpty() ? null : unwritten.getFirst().start();
-        oldestMillis = first == null ? Long.MAX_VALUE : first.firstMillis();
+        oldestMillis = first != null
+                ? first.firstMillis()
+                : unwritten.isEmpty() ? Long.MAX_VALUE : unwritten.getFirst().firstMillis();
     }
 
     @Override
@@ -211,7 +247,6 @@ final class Overflow implements OlderEvents {
         return writtenBytes;
     }
 
-    /** Only the written events count. */
     @Override
     public long oldestMillis() {
         return oldestMillis;

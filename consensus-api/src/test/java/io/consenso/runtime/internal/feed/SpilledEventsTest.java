@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +102,34 @@ class SpilledEventsTest {
             }
         }
         return last + 1L - first.index() - first.ordinal();
+    }
+
+    @Test
+    void anExactDropLeavesNoExpiredEventInAnOpenFile() throws IOException {
+        reopen(ReplicaOptions.builder().feedRetention(Duration.ofMinutes(1)), 0);
+        for (last = 1; last <= 30; last++) {
+            store.add(last, 0, List.of(Bytes.wrap(new byte[EVENT_BYTES])), last * 10_000L);
+            store.published(last);
+        }
+        last = 30;
+
+        store.dropOld(20 * 10_000L + 60_001, true);
+        assertThat(readAll()).isEqualTo(10);
+        // The last events are in the heap.
+        assertThat(openBytes() / EVENT_BYTES).isEqualTo(8);
+
+        emit(5);
+        assertThat(readAll()).isEqualTo(15);
+        store.dropOld(Duration.ofHours(1).toMillis(), true);
+        assertThat(openBytes()).isZero();
+    }
+
+    private long openBytes() throws IOException {
+        long bytes = 0;
+        for (FileChannel file : files) {
+            bytes += file.isOpen() ? file.size() : 0;
+        }
+        return bytes;
     }
 
     @Test
