@@ -106,7 +106,10 @@ public final class Expiry implements StatePart {
         }
     }
 
-    /** The effects come earlier in the list of parts, so they have already discarded what a rejected command has written. */
+    /**
+     * Adds the key of the command to the digest. {@code StateEffects} discards what a rejected command has added to the digest,
+     * so this part must be registered after that one.
+     */
     @Override
     public void afterCall(boolean hasReturned) {
         if (orderedKeys != null) {

@@ -8,6 +8,7 @@ import io.consenso.runtime.internal.core.loop.EntryKind;
 import io.consenso.runtime.internal.core.loop.LoopTask;
 import io.consenso.runtime.internal.core.loop.TaskContext;
 import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.space.DiskSpace;
 import io.consenso.runtime.internal.wire.Format;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class ExpiryEntries extends LoopTask {
 
     private final AppliedState apply;
     private final GroupClock clock;
+    private final DiskSpace space;
     private final Callbacks callbacks;
     private final List<Request> requests = new ArrayList<>(0);
 
@@ -36,9 +38,10 @@ public final class ExpiryEntries extends LoopTask {
 
     private record Request(long logMillis, CompletableFuture<Boolean> reached) {}
 
-    public ExpiryEntries(TaskContext loop, GroupClock clock) {
+    public ExpiryEntries(TaskContext loop, GroupClock clock, DiskSpace space) {
         super(loop);
         this.clock = clock;
+        this.space = space;
         apply = loop.appliedState();
         callbacks = loop.context().callbacks();
     }
@@ -101,10 +104,10 @@ public final class ExpiryEntries extends LoopTask {
         // An entry that is not applied yet may do the work.
         if (waitMillis() == 0
                 && !loop.entries().hasProposed()
-                && apply.hasFinished(loop.tail().lastIndex())
-                && !loop.entries().tryAppend(EntryKind.TICK)
-                && Format.KEY_EXPIRY.isPartOf(apply.version())) {
-            loop.entries().tryAppend(EntryKind.EXPIRY);
+                && apply.hasFinished(loop.tail().lastIndex())) {
+            // A member with a full disk would refuse a tick, even if the others have space.
+            boolean isForFullDisk = !space.isEnoughEverywhere() && Format.KEY_EXPIRY.isPartOf(apply.version());
+            loop.entries().tryAppend(isForFullDisk ? EntryKind.EXPIRY : EntryKind.TICK);
         }
     }
 

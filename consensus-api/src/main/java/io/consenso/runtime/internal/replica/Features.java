@@ -118,7 +118,7 @@ final class Features {
                 apply,
                 outcomes,
                 new GroupTimers(loop, apply, loop.batcher().fields(), clocks));
-        expiryEntries = new ExpiryEntries(loop, clocks.clock());
+        expiryEntries = new ExpiryEntries(loop, clocks.clock(), space);
         expiry = new Expiry(context, apply, outcomes, effects.feed(), expiryEntries);
         check = new StateCheck(loop, apply, digests, effects);
         checks = new CheckRequests(loop, check);

@@ -71,7 +71,8 @@ public final class DiskSpace extends LoopTask implements EnvelopeFields {
         return PeerFlag.LOW_SPACE.bitIf(disk.isLow()) | PeerFlag.REFUSING.bitIf(isRefusing);
     }
 
-    private boolean isEnoughEverywhere() {
+    /** Returns whether no member reports a nearly full disk. */
+    public boolean isEnoughEverywhere() {
         return !disk.isLow()
                 && !loop.peers().anyReports(PeerFlag.LOW_SPACE)
                 && !loop.peers().anyReports(PeerFlag.REFUSING);

@@ -209,6 +209,20 @@ class KeyExpiryTest extends ExpiryGroupTest {
     }
 
     @Test
+    void keysExpireOnAMemberThatIsFullAlone() {
+        PeerId leader = start(3);
+        for (int number = 0; number < 100; number++) {
+            execute(leader, "<key-" + number + ">");
+            run(3_000);
+        }
+        node(others(leader).get(0)).disk().lowOnSpace(true);
+
+        run(11 * MINUTE);
+
+        assertKeys();
+    }
+
+    @Test
     void expiryLeavesTheWritesOfAFullDiskToOtherWork() {
         PeerId leader = start(3);
         for (int number = 0; number < 50; number++) {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,7 @@ class KeyedUpgradeTrialTest {
     private static final int SEEDS_MAX = 30;
 
     /** A command is a key, an account and an amount. The second build fills another table in a migration. */
-    private static final class Accounts extends RocksStateMachine<String, Bytes, Long, Bytes> {
+    private static class Accounts extends RocksStateMachine<String, Bytes, Long, Bytes> {
         private final int build;
         private final int keysFrom;
         private final String overdraft;
@@ -120,6 +121,27 @@ class KeyedUpgradeTrialTest {
     @Test
     void keysOutlastAMigration() {
         upgrade(1, "");
+    }
+
+    /** The keys expire all the time, while members crash, fetch snapshots, migrate and change the library version. */
+    @Test
+    void replicasRemoveTheSameKeys() {
+        IntFunction<Accounts> forgetful = build -> new Accounts(build, 1, "OVERDRAFT") {
+            @Override
+            protected Duration idempotencyKeyRetention(int version) {
+                return Duration.ofMillis(version == 1 ? 4_000 : 500);
+            }
+        };
+        Trial<Accounts> trial = Trial.ofUpgrade(
+                        Raft.engine(),
+                        ApplicationBuild.of(1, () -> forgetful.apply(1)),
+                        ApplicationBuild.of(2, () -> forgetful.apply(2)))
+                .replicas(3)
+                .faultyFor(Duration.ofSeconds(15))
+                .workload(payments("old"))
+                .comparingWholeStates();
+
+        assertThat(trial.run(10).effects()).isNotEmpty();
     }
 
     /** Both builds remember the rejection, and the replicas compare neither its code nor its text. */
