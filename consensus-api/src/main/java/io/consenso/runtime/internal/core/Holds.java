@@ -101,7 +101,10 @@ public final class Holds {
         heldScopes = scopes;
     }
 
-    /** Returns the names of the holds that have stopped commands for at least this long, the oldest first. */
+    /**
+     * Returns the names of the holds that have stopped commands for at least this long, the oldest first. Holds on reads and
+     * on expiry stop no commands.
+     */
     public List<String> names(long nanosMin, Scope... ignored) {
         long now = host.nanoTime();
         return taken.stream()

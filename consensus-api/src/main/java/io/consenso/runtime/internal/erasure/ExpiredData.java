@@ -48,7 +48,11 @@ public final class ExpiredData {
 
     /** Advances the log time if this member leads, and notes that in its first reply. Any thread. */
     CompletableFuture<EraseReply.Builder> prepare(EraseReply.Builder reply) {
-        if (!reply.setHasExpiringData(mayExist()).getHasExpiringData()) {
+        boolean mayExist = mayExist();
+        reply.setHasExpiringData(mayExist)
+                .setFeedRetentionMillis(
+                        expiry.events().map(EventExpiry::retentionMillis).orElse(0L));
+        if (!mayExist) {
             return CompletableFuture.completedFuture(reply);
         }
         // An event that has just expired can go only when the events that are stored with it have expired too.

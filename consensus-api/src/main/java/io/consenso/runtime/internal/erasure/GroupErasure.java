@@ -12,6 +12,7 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.EraseReply;
 import io.consenso.runtime.proto.EraseRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,11 +24,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Leads the members through an erasure, in the process of the caller. There are three rounds of requests:
+ * Leads the members through an erasure, in the process of the caller. There are four rounds of requests:
  *
  * <ol>
- *   <li>Each member applies all acknowledged commands. So none needs a snapshot when the others drop these entries.
- *       If keys or events can expire, the leader also advances the log time.
+ *   <li>Each member prepares. The leader waits for its seals, and advances the log time if keys or events can expire.
+ *   <li>Each member applies all acknowledged commands, and what the leader has logged in the first round. So none needs a
+ *       snapshot when the others drop these entries.
  *   <li>Each member erases its files.
  *   <li>Each member confirms that. One that was quick may have fetched the old files of a slower one meanwhile.
  * </ol>
@@ -61,15 +63,24 @@ public final class GroupErasure {
         if (members.change().isPresent()) {
             throw new ConsensusException.ChangeRefused("nothing is erased while the members change");
         }
+        return askEach(members, EraseRequest.getDefaultInstance())
+                .thenCompose(prepared -> {
+                    requireExpiry(prepared);
+                    return askEach(
+                            members,
+                            EraseRequest.newBuilder().setIsPrepared(true).build());
+                })
+                .thenCompose(applied -> erase(members, applied));
+    }
+
+    private CompletableFuture<Map<PeerId, EraseReply>> askEach(Membership members, EraseRequest request) {
         return onEach(
-                        members,
-                        member -> ask(member, EraseRequest.getDefaultInstance()),
-                        problems -> new ConsensusException.ChangeRefused("nothing is erased; " + problems))
-                .thenCompose(prepared -> erase(members, prepared));
+                members,
+                member -> ask(member, request),
+                problems -> new ConsensusException.ChangeRefused("nothing is erased; " + problems));
     }
 
     private CompletableFuture<Long> erase(Membership members, Map<PeerId, EraseReply> prepared) {
-        requireExpiry(prepared);
         long index = prepared.values().stream()
                 .filter(EraseReply::hasAppliedIndex)
                 .mapToLong(EraseReply::getAppliedIndex)
@@ -97,19 +108,30 @@ public final class GroupErasure {
         if (prepared.values().stream().noneMatch(EraseReply::getHasExpiringData)) {
             return;
         }
-        List<PeerId> old = prepared.entrySet().stream()
-                .filter(each ->
-                        each.getValue().hasAppliedIndex() && !each.getValue().hasHasExpiringData())
-                .map(Map.Entry::getKey)
-                .sorted()
-                .toList();
+        List<PeerId> old = new ArrayList<>();
+        Map<Long, List<PeerId>> byRetention = new TreeMap<>();
+        new TreeMap<>(prepared).forEach((member, reply) -> {
+            if (reply.hasHasExpiringData()) {
+                byRetention
+                        .computeIfAbsent(reply.getFeedRetentionMillis(), any -> new ArrayList<>())
+                        .add(member);
+            } else if (reply.hasAppliedIndex()) {
+                old.add(member);
+            }
+        });
         if (!old.isEmpty()) {
-            throw new ConsensusException.ChangeRefused("nothing is erased, because the release of " + old
+            throw refused("the release of " + old
                     + " would keep expired idempotency keys and events; upgrade these members first");
+        } else if (byRetention.size() > 1) {
+            throw refused(
+                    "the members " + byRetention.values() + " differ in their feedRetention; set the same on all");
         } else if (prepared.values().stream().noneMatch(EraseReply::getHasAdvancedTime)) {
-            throw new ConsensusException.ChangeRefused("nothing is erased, because the leader has changed, or lacks the"
-                    + " feedRetention of other members; repeat the call when all have the same options");
+            throw refused("the leader has changed; repeat the call");
         }
+    }
+
+    private static ConsensusException refused(String reason) {
+        return new ConsensusException.ChangeRefused("nothing is erased, because " + reason);
     }
 
     private static ConsensusException incomplete(String problems) {

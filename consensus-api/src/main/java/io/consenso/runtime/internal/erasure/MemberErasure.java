@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.erasure;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
-import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Version;
 import io.consenso.internal.disk.ErasableState;
@@ -38,9 +37,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the files of this member for a {@link GroupErasure}: awaits the {@link ExpiredData}, rewrites the state, takes a snapshot, drops the log up to an
- * entry, and lets the storage remove what it has kept. Each step is safe on its own, so a crash only ends the run.
- * Thread-safe.
+ * Erases the files of this member for a {@link GroupErasure}: awaits the {@link ExpiredData}, rewrites the state, takes a
+ * snapshot, drops the log up to an entry, and lets the storage remove what it has kept. Each step is safe on its own, so a crash
+ * only ends the run. Thread-safe.
  */
 public final class MemberErasure implements StatePart {
     private static final long ANSWER_NANOS = Duration.ofMillis(200).toNanos();
@@ -88,8 +87,8 @@ public final class MemberErasure implements StatePart {
             EraseReply.Builder reply = EraseReply.newBuilder().setRun(nextNumber());
             return hasState()
                     ? barrier.get()
-                            .thenCompose(passed -> awaitSeal(barrier))
-                            .thenCompose(passed -> expired.prepare(reply))
+                            .thenCompose(passed ->
+                                    request.getIsPrepared() ? CompletableFuture.completedFuture(reply) : prepare(reply))
                             .thenApply(prepared -> prepared.setAppliedIndex(apply.appliedIndex())
                                     .build())
                     : CompletableFuture.completedFuture(reply.build());
@@ -109,30 +108,23 @@ public final class MemberErasure implements StatePart {
     }
 
     /**
-     * Waits until the applied commands have their seal. A seal repeats short replies in a later entry, which the erasure must
-     * drop too. A follower can wait in vain, if the leader has started from a snapshot and so lacks the outcomes. So only the
-     * leader insists on the seal. The barrier at the end gives a follower what the leader has logged meanwhile.
+     * A seal repeats the short replies of commands in a later entry, which might not be erased. So seals that are written from
+     * now on leave these replies out. A leader also waits for the seals that it has proposed before, so that they are erased.
      */
-    private CompletableFuture<?> awaitSeal(Supplier<CompletableFuture<?>> barrier) {
-        var result = new CompletableFuture<Boolean>();
-        long untilNanos =
-                context.host().nanoTime() + context.options().requestTimeout().toNanos() / 2;
-        pollSeal(apply.appliedIndex(), untilNanos, result);
-        return result.thenCompose(isSealed -> {
-            require(
-                    isSealed || loop.reportedProgress().role() != Role.LEADER,
-                    "it cannot log the seal of the last commands");
-            return barrier.get();
-        });
+    private CompletableFuture<EraseReply.Builder> prepare(EraseReply.Builder reply) {
+        long index = apply.appliedIndex();
+        seals.hideRepliesUpTo(index);
+        var hasNoProposedSeal = new CompletableFuture<Boolean>();
+        context.callbacks().failAfter(context.options().requestTimeout(), hasNoProposedSeal);
+        pollSeals(index, hasNoProposedSeal);
+        return hasNoProposedSeal.thenCompose(passed -> expired.prepare(reply));
     }
 
-    private void pollSeal(long index, long untilNanos, CompletableFuture<Boolean> result) {
-        boolean isSealed = apply.hasFinished(index) && !seals.hasUnsealedUpTo(index);
-        long now = context.host().nanoTime();
-        if (isSealed || now - untilNanos >= 0) {
-            result.complete(isSealed);
+    private void pollSeals(long index, CompletableFuture<Boolean> result) {
+        if (result.isDone() || !seals.hasProposedSealUpTo(index)) {
+            result.complete(true);
         } else {
-            context.callbacks().at(now + LoopTask.POLL_NANOS, () -> pollSeal(index, untilNanos, result));
+            context.callbacks().at(context.host().nanoTime() + LoopTask.POLL_NANOS, () -> pollSeals(index, result));
         }
     }
 
@@ -194,7 +186,7 @@ public final class MemberErasure implements StatePart {
             return;
         }
         run.steps.add(once("asking for the time of the group", false, () -> {
-            // The leader may have advanced the log time after the first answer of this member.
+            // A caller with release 0.7 leaves out the round in which members apply what the leader has logged.
             CompletableFuture<?> passed = expired.mayExist() ? barrier.get() : CompletableFuture.completedFuture(true);
             run.steps.add(new Step("applying the log", false, passed::isDone));
             run.steps.add(once("looking for expired data", true, () -> {

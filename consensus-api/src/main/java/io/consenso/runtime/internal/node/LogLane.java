@@ -50,7 +50,10 @@ public final class LogLane {
             return Entry.sizeOf(batch.batch().entries());
         }
 
-        /** Expiry can go on for hours, and must not use up the writes that a full disk grants to other work. */
+        /**
+         * On a nearly full disk, the {@link SpaceReserve} allows only a few more writes. Entries that let data expire do not
+         * count towards these, because they can come for hours.
+         */
         boolean isOnlyExpiry() {
             List<Entry> entries = batch.batch().entries();
             return !entries.isEmpty() && entries.stream().allMatch(EntryCodec::isExpiry);

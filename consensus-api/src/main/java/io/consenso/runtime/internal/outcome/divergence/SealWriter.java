@@ -39,7 +39,7 @@ final class SealWriter {
     }
 
     /** Adds an entry, with as many of its calls as fit. Returns false if the seal is full. */
-    boolean add(EntryOutcome entry) {
+    boolean add(EntryOutcome entry, boolean showsReplies) {
         if (!reserve(HEAD_BYTES_MAX)) {
             return false;
         }
@@ -48,7 +48,7 @@ final class SealWriter {
         putShort(entry.digest());
         int lengthAt = at;
         at += Short.BYTES;
-        int wholeBytes = WHOLE_BYTES_MAX;
+        int wholeBytes = showsReplies ? WHOLE_BYTES_MAX : 0;
         List<CallOutcome> calls = entry.calls();
         for (int i = 0; i < calls.size(); i++) {
             CallOutcome call = calls.get(i);

@@ -57,6 +57,8 @@ public final class Seals {
     /** The last entry that this leader has put into a seal. */
     private long takenTo;
 
+    private long hiddenTo;
+
     /** The last entry in which the digest has begun anew. */
     private long begunAt;
 
@@ -94,6 +96,16 @@ public final class Seals {
     /** Returns whether an outcome up to this entry has no seal yet. */
     public synchronized boolean hasUnsealedUpTo(long index) {
         return !unsealed.isEmpty() && unsealed.element().index() <= index;
+    }
+
+    /** Makes later seals contain only the hashes of the replies up to this entry, even of short ones. */
+    public synchronized void hideRepliesUpTo(long index) {
+        hiddenTo = Math.max(hiddenTo, index);
+    }
+
+    /** Returns whether this leader has proposed a seal for an outcome up to this entry, and has not applied that seal yet. */
+    public synchronized boolean hasProposedSealUpTo(long index) {
+        return hasUnsealedUpTo(Math.min(index, takenTo));
     }
 
     synchronized void add(EntryOutcome outcome) {
@@ -337,7 +349,7 @@ public final class Seals {
         writer.begin(context.version().application());
         for (EntryOutcome outcome : unsealed) {
             if (outcome.index() > takenTo) {
-                if (!writer.add(outcome)) {
+                if (!writer.add(outcome, outcome.index() > hiddenTo)) {
                     break;
                 }
                 takenTo = outcome.index();
@@ -382,7 +394,7 @@ public final class Seals {
             writer.begin(context.version().application());
             // The entry of the mismatch may have had no outcome here.
             long index = overruled == null ? base.index() : Math.max(base.index(), overruled.index());
-            writer.add(EntryOutcome.withoutCalls(index, 0, base.digest()));
+            writer.add(EntryOutcome.withoutCalls(index, 0, base.digest()), true);
             seal = writer.end();
         }
         writer.release();

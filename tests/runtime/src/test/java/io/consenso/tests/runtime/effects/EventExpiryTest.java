@@ -13,10 +13,12 @@ import io.consenso.FeedHandler;
 import io.consenso.PeerId;
 import io.consenso.TypedStateMachine;
 import io.consenso.internal.metrics.Metric;
+import io.consenso.runtime.ReplicaOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +147,68 @@ class EventExpiryTest extends ExpiryGroupTest {
         run(2 * MINUTE);
         assertKept(30, 30);
         erase(leader);
+    }
+
+    @Test
+    void aGroupIsSilentWhileAConsumerHoldsARunThatHasJustExpired() {
+        PeerId leader = start(true, Duration.ofDays(1));
+        FeedHandler<String> failing = event -> {
+            throw new IOException("the webhook is down");
+        };
+        node(leader).run(() -> replica(leader).typed(Reminders.SCHEMA).consume("outbox", failing));
+        emit(leader, 0, 50);
+
+        cluster.peers().forEach(peer -> node(peer).clock().stepWall(Duration.ofDays(1)));
+        run(2 * MINUTE);
+
+        assertSilent();
+    }
+
+    @Test
+    void anErasureIsRefusedIfAMemberLacksTheRetention() {
+        PeerId leader = start(false, Duration.ofMinutes(1));
+        PeerId odd = others(leader).get(0);
+        cluster.options(ReplicaOptions.defaults());
+        node(odd).kill();
+        cluster.restart(odd);
+        run(3_000);
+
+        assertThatThrownBy(() -> erase(leader))
+                .hasMessageContaining("[" + odd + "]")
+                .hasMessageContaining("differ in their feedRetention");
+    }
+
+    @Test
+    void anErasureNeedsNoSealOnFullDisksAndTheLaterSealLacksTheReply() {
+        machines = peer -> new Reminders.InHeap();
+        PeerId leader = start(3);
+        execute(leader, "nothing");
+        run(1_000);
+        cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(true));
+        String reply = execute(leader, "cancel unknown");
+        run(3_000);
+
+        long erased = cluster.await(beginErasure(leader), SOON);
+        cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(false));
+        run(3_000);
+
+        long end = lastIndex();
+        assertThat(node(leader).disk().durable(GROUP).entries(erased + 1, end + 1, Integer.MAX_VALUE))
+                .isNotEmpty()
+                .noneMatch(entry -> entry.payload().toUtf8().contains(reply));
+    }
+
+    @Test
+    void anErasureCountsTheEventsOfABurstThatAreNotInAFileYet() {
+        machines = peer -> new Reminders.InHeap();
+        options.feedBytesMax(64 << 10).feedRetention(Duration.ofMinutes(1));
+        PeerId only = start(1);
+        subscribe(only, EventPosition.FIRST);
+        execute(only, "many 0 1 40000");
+        run(3 * MINUTE);
+        IntStream.range(1, 11).forEach(number -> execute(only, "many " + number + " 1 8000"));
+
+        assertThatThrownBy(() -> erase(only)).hasMessageContaining("burst");
     }
 
     @Test

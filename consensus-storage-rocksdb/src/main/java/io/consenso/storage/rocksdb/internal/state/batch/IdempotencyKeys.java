@@ -43,7 +43,7 @@ public final class IdempotencyKeys implements ExpiringKeys {
     private static final int KEY_BYTES_MAX = 1_024;
     private static final int REMOVALS_PER_COMMAND = 16;
 
-    /** How many keys an entry with commands removes besides its share for each new key. */
+    /** How many keys an entry with commands removes. It removes two more for each key that it adds. */
     private static final int AWAITED_STEP_KEYS = 64;
 
     /** How many keys an entry without commands removes, and one step of a search checks. */
@@ -290,7 +290,10 @@ public final class IdempotencyKeys implements ExpiringKeys {
         row.putLong(place).put(key.fingerprint).put(kind).put(outcome.asByteBuffer());
         batch.put(OUTCOMES, key.key, row.array());
         if (isOrderedByExpiry) {
-            // Only now, because a command that is not remembered must leave all rows as they are on the other replicas.
+            // The expired use goes here, and not when it is found. A former build that cannot decode the command never
+            // finds
+            // it. If the new build says TOO_EARLY, neither build remembers the command, and both must keep the same
+            // rows.
             if (key.expired != null) {
                 key.expired.dequeue().run();
             }
