@@ -50,7 +50,7 @@ final class Calls {
     /** How long a query that has begun stays with a silent replica. Covers two questions, because one may be lost. */
     private static final long SILENCE_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
-    /** How long it stays if the process of that replica still exists. */
+    /** How long it stays if the process of that replica still exists. Half of its timeout is always left for another one. */
     private static final long PAUSE_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
     private final Routes routes;
@@ -165,7 +165,7 @@ final class Calls {
             return sentTo.isPresent()
                     && (hasBegun || !isDeclined)
                     && nowNanos - unconfirmedSinceNanos.orElse(nowNanos)
-                            < (mayStillRun() ? PAUSE_NANOS_MAX : waitNanos);
+                            < (mayStillRun() ? Math.min(timeoutNanos / 2, PAUSE_NANOS_MAX) : waitNanos);
         }
 
         boolean mayStillRun() {
@@ -403,7 +403,8 @@ final class Calls {
                 && call.hasBegun
                 && call.runsOnOneReplica()
                 && call.sentTo.equals(Optional.of(from))) {
-            // The member has refused a repetition. The first copy has begun there, and may have caused the halt.
+            // The client repeats a query after a new connection, and the halted member has refused that repetition. The
+            // first attempt had begun there, and may have caused the halt.
             giveUp(
                     call,
                     new ConsensusException.Rejected(
@@ -479,7 +480,9 @@ final class Calls {
             if (call.mayHaveChanged()) {
                 giveUp(call, routes.unanswered());
             } else if (call.mayStillRun()) {
-                // This counts as a long silence, so the query moves as soon as the process turns out to be gone.
+                // The query waits only while the process exists. Once that is gone, the shorter limit for silence
+                // applies.
+                // Setting the time back by that limit lets the query move at once then.
                 call.unconfirmedSinceNanos = OptionalLong.of(nowNanos - SILENCE_NANOS_MAX);
             } else {
                 call.sentTo = Optional.empty();

@@ -128,6 +128,16 @@ class HeapFillingQueryTest extends RemoteTest {
     }
 
     @Test
+    void aQueryLeavesAPausedMemberInTimeForItsDeadline() {
+        PeerId leader = startWatched();
+        var slow = remotely(client -> client.query(Bytes.ofLong(12), PATIENT.withTimeout(Duration.ofSeconds(40))));
+        run(1_000);
+        disconnect(leader);
+
+        assertMoves(slow, Duration.ofSeconds(39));
+    }
+
+    @Test
     void aNewQueryLeavesAPausedMember() {
         PeerId leader = startWatched();
         simulation.network().isolate(leader);
