@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.memory;
 
+import io.consenso.internal.JvmArguments;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,9 @@ public final class DirectMemory {
     /** With the default budget, the send queues take less than the heap divided by this. */
     private static final int HEAP_DIVISOR = 8;
 
-    private static final boolean IS_SCARCE = detect();
+    private static final boolean IS_SCARCE = JvmArguments.read()
+            .map(arguments -> isScarce(arguments, Runtime.getRuntime().maxMemory()))
+            .orElse(true);
 
     private DirectMemory() {}
 
@@ -41,22 +44,6 @@ public final class DirectMemory {
             }
         }
         return limit < Math.min(heapBytes, BASE_BYTES + heapBytes / HEAP_DIVISOR);
-    }
-
-    /** Uses reflection, so that the library also runs without the module {@code java.management}. */
-    private static boolean detect() {
-        try {
-            Object runtime = Class.forName("java.lang.management.ManagementFactory")
-                    .getMethod("getRuntimeMXBean")
-                    .invoke(null);
-            Object arguments = Class.forName("java.lang.management.RuntimeMXBean")
-                    .getMethod("getInputArguments")
-                    .invoke(runtime);
-            return !(arguments instanceof List<?> list)
-                    || isScarce(list, Runtime.getRuntime().maxMemory());
-        } catch (ReflectiveOperationException | LinkageError e) {
-            return true;
-        }
     }
 
     /** Allocates a direct buffer, or throws an {@link OutOfMemoryError} that names the JVM's flag. */

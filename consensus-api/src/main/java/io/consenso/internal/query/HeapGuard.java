@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.query;
 
+import io.consenso.internal.JvmArguments;
 import java.lang.ref.SoftReference;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +21,18 @@ final class HeapGuard {
     /** Several regions of G1, which divides the heap into about 2,048 and allocates only from a free one. */
     private static final int MARGIN_BYTES = (int) Math.max(4 << 20, Math.min(128 << 20, JVM.maxMemory() / 512));
 
-    /** The array has small parts, because the free space need not be contiguous. */
+    /** The array has small parts, because the free space may be fragmented. */
     private static final int PART_BYTES = 8 << 10;
 
     /** A query that has read less is not what fills the heap, so it continues. */
     private static final long UNGUARDED_BYTES = 1 << 20;
+
+    /**
+     * Other threads go on allocating while ZGC or Shenandoah collects. The heap can then look full after a collection although
+     * it has only new garbage, and the guard would fail healthy queries.
+     */
+    private static final boolean IS_ENABLED = JvmArguments.read().orElse(List.of()).stream()
+            .noneMatch(Set.of("-XX:+UseZGC", "-XX:+UseShenandoahGC")::contains);
 
     private static SoftReference<byte[][]> shared = new SoftReference<>(null);
 
@@ -33,7 +43,7 @@ final class HeapGuard {
 
     void noteRead(long bytes) {
         readBytes += bytes;
-        if (margin == null && readBytes > UNGUARDED_BYTES) {
+        if (margin == null && readBytes > UNGUARDED_BYTES && IS_ENABLED) {
             margin = tryReserve();
         }
     }
