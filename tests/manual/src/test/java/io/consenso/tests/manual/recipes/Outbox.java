@@ -35,16 +35,16 @@ final class Outbox extends RocksStateMachine<Outbox.Change, Bytes, String, Outbo
 
     record Retry(String receiver, long pauseMillis) implements Change {}
 
-    record Place(String receiver, long number) {}
+    record Slot(String receiver, long number) {}
 
-    static final Table<Place, Notice> QUEUES = Table.of("outbox", Place.class, Jackson2Codec.of(Notice.class));
+    static final Table<Slot, Notice> QUEUES = Table.of("outbox", Slot.class, Jackson2Codec.of(Notice.class));
 
     @Override
     protected String apply(Change change, Tables tables, CommandContext<Change, Notice> context) {
         if (change instanceof Notice notice) {
             var last = tables.scan(QUEUES.where(notice.receiver()).descending()).findFirst();
             long number = last.map(row -> row.getKey().number() + 1).orElse(0L);
-            tables.put(QUEUES, new Place(notice.receiver(), number), notice);
+            tables.put(QUEUES, new Slot(notice.receiver(), number), notice);
             if (last.isEmpty()) {
                 emitFirst(notice.receiver(), 1_000, tables, context);
             }
