@@ -147,7 +147,7 @@ public final class ReplicaHost implements Host {
             }
         }
 
-        /** Submits a task of a replica that has halted, so that a failure could not halt it again. */
+        /** Submits a task. If that fails, it throws to the caller instead of halting the replica, which may be halting. */
         public void executeOrThrow(Runnable task) {
             lane.execute(guarded(task));
         }

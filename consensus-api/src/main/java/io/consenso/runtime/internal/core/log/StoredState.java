@@ -229,7 +229,10 @@ public final class StoredState {
         return jdk;
     }
 
-    /** Call it before the first write. It causes none, because a storage with a hard state no longer counts as empty. */
+    /**
+     * Sets what the next write of the hard state includes. It causes no write itself, because a new replica must keep an empty
+     * storage until it has founded or joined a group.
+     */
     void setJdk(JdkRecord running) {
         jdk = running;
     }

@@ -35,7 +35,8 @@ final class HeapReserve {
     static void makeRoom() {
         for (long start = System.nanoTime(); reserve != null && System.nanoTime() - start < WAIT_NANOS_MAX; ) {
             try {
-                // The larger array tests for room.
+                // Failing the calls can take several times the reserve, so test for that much. Keeping a copy of a part
+                // prevents the JIT compiler from leaving out the allocation.
                 reserve = Arrays.copyOf(new byte[4 * BYTES], BYTES);
                 return;
             } catch (OutOfMemoryError e) {

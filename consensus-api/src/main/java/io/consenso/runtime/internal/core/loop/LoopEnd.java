@@ -104,7 +104,8 @@ public final class LoopEnd {
             return;
         }
         if (ReplicaContext.isOutOfMemory(cause)) {
-            // A step that runs out of memory halfway can lose the futures that it has taken from their queue.
+            // Wait for room first. Failing the calls takes their futures out of the queues, so if it ran out of memory
+            // halfway, a second attempt would not find them.
             HeapReserve.makeRoom();
         }
         try {

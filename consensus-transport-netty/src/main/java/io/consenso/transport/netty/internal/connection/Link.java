@@ -103,7 +103,10 @@ public final class Link {
         isListening = failure == null;
     }
 
-    /** Records that a socket was closed before its handshake had timed out. A proxy does that if its target is down. */
+    /**
+     * Records that a socket was closed before its handshake had timed out. A proxy does that if its target is down, whereas
+     * the socket of a paused process stays open.
+     */
     void onAttemptClosed() {
         isListening = false;
     }
