@@ -137,6 +137,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public Optional<String> certificateProblem() {
+        return transport.certificateProblem();
+    }
+
+    @Override
     public Optional<Instant> certificateExpiry() {
         return transport.certificateExpiry();
     }

@@ -203,6 +203,14 @@ public interface Transport extends Closeable {
         return 0;
     }
 
+    /**
+     * Returns why this process does not use its renewed certificate, with the remedy. Replicas show the text as advice.
+     * Never blocks. By default, no problem is known.
+     */
+    default Optional<String> certificateProblem() {
+        return Optional.empty();
+    }
+
     /** Returns when the certificate of this process expires, if it has one. By default, it has none. */
     default Optional<Instant> certificateExpiry() {
         return Optional.empty();

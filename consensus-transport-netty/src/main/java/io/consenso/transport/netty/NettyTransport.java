@@ -322,6 +322,11 @@ public final class NettyTransport implements Transport {
                         .orElse(true);
     }
 
+    @Override
+    public Optional<String> certificateProblem() {
+        return endpoint.tls().flatMap(Tls::problem);
+    }
+
     /** Returns when the certificate that new connections use expires, or one of its chain if that is earlier. */
     @Override
     public Optional<Instant> certificateExpiry() {

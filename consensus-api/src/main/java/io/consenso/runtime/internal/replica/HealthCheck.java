@@ -113,6 +113,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private void addAdviceOfFeatures(List<String> found) {
+        context.transport().certificateProblem().ifPresent(found::add);
         parts.features.clocks.advice().text().ifPresent(found::add);
         parts.features.migrations.advice().ifPresent(found::add);
         parts.features.effects.consumers().advice().ifPresent(found::add);

@@ -51,6 +51,8 @@ public final class Tls {
     /** The context of {@link #files}, while {@link #context} has a previous certificate instead. */
     private volatile @Nullable TlsContext waiting;
 
+    private volatile Optional<String> problem = Optional.empty();
+
     public Tls(NettyOptions options, TlsFiles.Source source, RateLimitedLog log) throws IOException {
         Surroundings ofCaller = Surroundings.capture();
         NettyOptions.Builder surrounded = options.toBuilder();
@@ -60,7 +62,7 @@ public final class Tls {
         this.log = log;
         files = source.read();
         context = files.toContext(this.options);
-        warnOfFault(context, "");
+        faultOf(context).ifPresent(fault -> log.warn(OWN_TOPIC, fault));
         administrators = new Administrators(log);
         handshakes = new HandshakeThreads(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -128,17 +130,24 @@ public final class Tls {
             log.info("tls loaded", "new connections use the changed TLS " + kind());
             log.reset(OWN_TOPIC);
         }
-        warnOfFault(
-                next, isWorse ? "; the previous certificate stays in use until it expires or this process stops" : "");
+        String consequence =
+                isWorse ? "; the previous certificate stays in use until it expires or this process stops" : "";
+        Optional<String> warning = faultOf(next).map(fault -> fault + consequence);
+        warning.ifPresent(text -> log.warn(OWN_TOPIC, text));
+        problem = warning.filter(text -> isWorse);
     }
 
-    private void warnOfFault(TlsContext checked, String consequence) {
+    private Optional<String> faultOf(TlsContext checked) {
         String name = files.own().map(own -> own.certificate().name()).orElse("");
-        CertificateUse.of(options.isClient()).stream()
+        return CertificateUse.of(options.isClient()).stream()
                 .flatMap(use -> use.fault(checked, options.isClient()).stream())
                 .findFirst()
-                .ifPresent(fault -> log.warn(
-                        OWN_TOPIC, "members may refuse the certificate in " + name + ": " + fault + consequence));
+                .map(fault -> "members may refuse the certificate in " + name + ": " + fault);
+    }
+
+    /** Returns why a renewed certificate waits. */
+    public Optional<String> problem() {
+        return problem;
     }
 
     private String kind() {

@@ -101,10 +101,12 @@ class RenewalTest {
         assertUsesAfterReload(former);
         String missing = only == PKIX_KP_SERVER_AUTH ? "clientAuth" : "serverAuth";
         assertThat(warnings()).singleElement().asString().contains("tls.crt", "usage " + missing, KEPT);
+        assertThat(tls.problem()).get().asString().contains("usage " + missing, KEPT);
 
         assertUsesAfterReload(
                 write(member(PKIX_KP_SERVER_AUTH, PKIX_KP_CLIENT_AUTH).buildIssuedBy(ours)));
         assertThat(warnings()).hasSize(1);
+        assertThat(tls.problem()).isEmpty();
     }
 
     @Test
