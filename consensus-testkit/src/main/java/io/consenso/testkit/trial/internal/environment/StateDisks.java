@@ -120,6 +120,8 @@ public final class StateDisks {
         private final String group;
         private final Machines<?> machines;
         private final int incarnation;
+        private final long lastIndexAtStart;
+        private final long startMillis;
         private final Map<String, Path> directories = new TreeMap<>();
         private Runnable onFailure = () -> {};
         private boolean hasSnapshot;
@@ -127,6 +129,15 @@ public final class StateDisks {
         private boolean mustHalt;
         private boolean hasHalted;
         private long failedIn;
+        private boolean hasFailedInReplay;
+
+        /**
+         * A replica that applies an entry from before its start cannot know whether an exception was the acknowledged outcome.
+         * It serves nothing, and goes on until a seal decides that. The disk fails again at the end of the entry, which must
+         * halt it.
+         */
+        private boolean mayFinishEntry;
+
         private int commands;
 
         private Disk(SimulatedNode node, String group, Machines<?> machines) {
@@ -134,6 +145,8 @@ public final class StateDisks {
             this.node = node;
             this.group = group;
             incarnation = node.incarnations();
+            lastIndexAtStart = node.disk().lastIndex();
+            startMillis = node.host().wallMillis();
         }
 
         /** Returns the directory for files that the state machine opens itself. */
@@ -184,6 +197,7 @@ public final class StateDisks {
             failures++;
             hasFailed = true;
             failedIn = command.index();
+            hasFailedInReplay = failedIn <= lastIndexAtStart || command.timeMillis() <= startMillis;
             simulation.note("the disk of the state machine fails on " + node.peer());
             onFailure.run();
             return whileFailing(apply);
@@ -192,6 +206,7 @@ public final class StateDisks {
         /** Ends an entry. A state that has kept its writes in memory so far fails now. */
         public void entryApplied(DiskState files) throws IOException {
             requireNoError();
+            mayFinishEntry = false;
             if (hasFailed) {
                 mustHalt = true;
                 throw new IOException("the disk of " + node.peer() + " fails (injected by the trial)");
@@ -202,10 +217,12 @@ public final class StateDisks {
         /** Returns whether the replica must halt for this exception of a command, so that it is no reply. */
         public boolean haltsFor(Exception thrown, ReplicatedState machine) {
             boolean isOfDisk = hasFailed && PresumedDiskError.isBehind(thrown);
-            mustHalt |= isOfDisk
+            boolean isPresumed = isOfDisk
                     && machine.feature(DiskState.class)
                             .filter(files -> !PresumedDiskError.isReportedBy(files))
                             .isPresent();
+            mayFinishEntry |= isPresumed && hasFailedInReplay && !mustHalt;
+            mustHalt |= isPresumed;
             if (halts(machine)) {
                 return true;
             } else if (isOfDisk) {
@@ -227,7 +244,7 @@ public final class StateDisks {
         }
 
         private void requireNoError() {
-            if (mustHalt) {
+            if (mustHalt && !mayFinishEntry) {
                 verdict.found(new AssertionError(node.peer() + " continues after an error of its state's disk"));
             }
         }
