@@ -481,8 +481,7 @@ final class Calls {
                 giveUp(call, routes.unanswered());
             } else if (call.mayStillRun()) {
                 // The query waits only while the process exists. Once that is gone, the shorter limit for silence
-                // applies.
-                // Setting the time back by that limit lets the query move at once then.
+                // applies. Setting the time back by that limit lets the query move at once then.
                 call.unconfirmedSinceNanos = OptionalLong.of(nowNanos - SILENCE_NANOS_MAX);
             } else {
                 call.sentTo = Optional.empty();

@@ -80,8 +80,7 @@ final class KeptEvents {
         int size = EventReader.encodedLength(index, ordinal, event);
         Segment last = segments.peekLast();
         // A snapshot can have a segment with a longer span. restoreSegment passes the same time for all its events, so
-        // the
-        // second condition keeps them in one segment.
+        // the second condition keeps them in one segment.
         if (last != null && millis > last.lastMillis && millis - last.firstMillis > spanMillis) {
             resize(last, last.length, OVERHEAD_BYTES);
             last = null;

@@ -112,8 +112,7 @@ public final class LogLane {
             String group, Log.Batch batch, boolean isParallel, Runnable onDurable, Consumer<Throwable> onFailure) {
         synchronized (this) {
             // If the heap is full, creating the list throws. Here that halts the caller's group, whereas on the log
-            // lane
-            // the error would reach no group, and the writes would never end.
+            // lane the error would reach no group, and the writes would never end.
             waiting = waiting.isEmpty() ? new ArrayList<>() : waiting;
             waiting.add(new Write(new GroupBatch(group, batch), onDurable, onFailure));
             if (waiting.size() == 1) {

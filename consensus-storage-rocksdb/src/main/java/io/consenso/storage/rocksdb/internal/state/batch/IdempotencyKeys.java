@@ -291,9 +291,8 @@ public final class IdempotencyKeys implements ExpiringKeys {
         batch.put(OUTCOMES, key.key, row.array());
         if (isOrderedByExpiry) {
             // The expired use goes here, and not when it is found. A former build that cannot decode the command never
-            // finds
-            // it. If the new build says TOO_EARLY, neither build remembers the command, and both must keep the same
-            // rows.
+            // finds it. If the new build says TOO_EARLY, neither build remembers the command, and both must keep the
+            // same rows.
             if (key.expired != null) {
                 key.expired.dequeue().run();
             }
