@@ -58,6 +58,7 @@ class PackageLineTest {
     private static final List<String> FEATURES =
             inRuntime("files snapshot bootstrap space leadership quiescence health version membership"
                     + " clock outcome.divergence outcome.finality history.store feed timer history.scan effects expiry"
+                    + " prefetch"
                     + " outcome.check migration history.archive erasure repair history.restore history.commandlog"
                     + " remote");
 

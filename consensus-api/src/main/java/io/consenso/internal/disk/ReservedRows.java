@@ -58,6 +58,9 @@ public interface ReservedRows {
     /** Returns the idempotency keys. The result is valid until the state is opened again. */
     ExpiringKeys idempotencyKeys();
 
+    /** Returns what reads rows ahead of the commands. The result is valid until the state is opened again. */
+    RowPrefetch prefetch();
+
     /** Returns the current rows, which later writes do not change. */
     View view();
 

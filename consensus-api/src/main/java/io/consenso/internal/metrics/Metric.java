@@ -16,6 +16,8 @@ public enum Metric {
     SHEDDING_QUERIES(Kind.GAUGE, "shedding.queries", "Queries completed per second while others are shed, or else 0"),
     COMMAND_MAX_SECONDS(Kind.GAUGE, "command.latency.max.seconds", "The slowest command of the last 1 to 2 minutes"),
     QUERY_MAX_SECONDS(Kind.GAUGE, "query.latency.max.seconds", "The slowest query of the last 1 to 2 minutes"),
+    APPLY_READ_WAIT(
+            Kind.GAUGE, "apply.read.wait.ratio", "The share of the last seconds in which commands waited for reads"),
     TIMERS(Kind.GAUGE, "timers", "Timers that have not fired, with those of leases"),
     TIMER_FAILURES(Kind.COUNTER, "timer.failures", "Timers whose command has thrown on this replica"),
     FEED_BYTES(Kind.GAUGE, "feed.bytes", "The events that this replica keeps, in the heap and on disk"),

@@ -79,6 +79,11 @@ public final class MemoryRows implements ReservedRows {
     }
 
     @Override
+    public RowPrefetch prefetch() {
+        throw new UnsupportedOperationException("rows in the heap need no prefetching");
+    }
+
+    @Override
     public View view() {
         return new View() {
             @Override

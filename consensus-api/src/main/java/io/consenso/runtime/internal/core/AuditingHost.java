@@ -7,4 +7,4 @@ package io.consenso.runtime.internal.core;
  * each run, and halts the replica if one has work that it has not announced. With real threads, an announcement could
  * still be on its way.
  */
-public interface AuditingHost {}
+public interface AuditingHost extends SlowDiskHost {}

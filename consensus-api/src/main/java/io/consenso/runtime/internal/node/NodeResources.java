@@ -29,6 +29,7 @@ public final class NodeResources {
     private final SharedArchives archives;
     private final SharedPace fileChecks;
     private final SharedPace timedSnapshots;
+    private final PrefetchLanes prefetchLanes;
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
     private final AtomicInteger waitingLeaders = new AtomicInteger();
@@ -54,6 +55,7 @@ public final class NodeResources {
         archives = new SharedArchives(host);
         fileChecks = new SharedPace(host);
         timedSnapshots = new SharedPace(host);
+        prefetchLanes = new PrefetchLanes(host);
         feeds = FeedBudget.of(budget.bytesMax());
         snapshotBandwidth = snapshotBytesPerSecond.isPresent()
                 ? Optional.of(new SharedBandwidth(host, snapshotBytesPerSecond.getAsLong()))
@@ -100,6 +102,10 @@ public final class NodeResources {
     /** Returns the pace of the snapshots that are due only because their interval is over. */
     public SharedPace timedSnapshots() {
         return timedSnapshots;
+    }
+
+    public PrefetchLanes prefetchLanes() {
+        return prefetchLanes;
     }
 
     public FeedBudget feeds() {

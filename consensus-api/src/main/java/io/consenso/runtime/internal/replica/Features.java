@@ -41,6 +41,7 @@ import io.consenso.runtime.internal.outcome.divergence.DivergenceGuard;
 import io.consenso.runtime.internal.outcome.divergence.IdleSeal;
 import io.consenso.runtime.internal.outcome.divergence.Outcomes;
 import io.consenso.runtime.internal.outcome.finality.OutcomeConfirmations;
+import io.consenso.runtime.internal.prefetch.Prefetch;
 import io.consenso.runtime.internal.quiescence.Pacing;
 import io.consenso.runtime.internal.remote.ClientNotices;
 import io.consenso.runtime.internal.repair.Convergence;
@@ -74,6 +75,7 @@ final class Features {
     final DivergenceGuard guard;
     final StateEffects effects;
     final Expiry expiry;
+    final Prefetch prefetch;
     final Migrations migrations;
     final CheckRequests checks;
     final Snapshots snapshots;
@@ -120,6 +122,7 @@ final class Features {
                 new GroupTimers(loop, apply, loop.batcher().fields(), clocks));
         expiryEntries = new ExpiryEntries(loop, clocks.clock(), space);
         expiry = new Expiry(context, apply, outcomes, effects.feed(), expiryEntries);
+        prefetch = new Prefetch(loop, apply, loop.log().tail(), effects.timers().timers());
         check = new StateCheck(loop, apply, digests, effects);
         checks = new CheckRequests(loop, check);
         try {
@@ -161,6 +164,7 @@ final class Features {
                     effects.consumers(),
                     migrations,
                     expiry,
+                    prefetch,
                     check,
                     erasure,
                     snapshots.capture()));
@@ -235,6 +239,7 @@ final class Features {
                 ability,
                 tolerance,
                 lags,
+                prefetch.task(),
                 OutcomeConfirmations.install(loop, stored, apply, loop.requests(), digests),
                 digests);
     }

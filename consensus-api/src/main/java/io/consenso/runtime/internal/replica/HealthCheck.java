@@ -117,6 +117,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         parts.features.clocks.advice().text().ifPresent(found::add);
         parts.features.migrations.advice().ifPresent(found::add);
         parts.features.effects.consumers().advice().ifPresent(found::add);
+        parts.features.prefetch.advice().ifPresent(found::add);
         parts.features.archiver().flatMap(Archiver::advice).ifPresent(found::add);
     }
 

@@ -54,6 +54,7 @@ final class ReplicaMeasures extends ReplicaFigures {
                 counts.commands().maxSeconds(parts.loop.context().host().nanoTime());
             case QUERY_MAX_SECONDS ->
                 counts.queries().maxSeconds(parts.loop.context().host().nanoTime());
+            case APPLY_READ_WAIT -> parts.features.prefetch.waitShare();
             case TIMERS -> (double) parts.features.effects.timers().timers().count();
             case TIMER_FAILURES ->
                 (double) parts.features.effects.timers().failures().count();

@@ -149,6 +149,11 @@ final class DiskTimers implements TimerStore {
         return next(kind).first();
     }
 
+    @Override
+    public @Nullable Timer nextInMemory(Timer timer) {
+        return next(timer.kind()).knownAfter(TimerKey.of(timer));
+    }
+
     private NextTimers next(Timer.Kind kind) {
         return kind == Timer.Kind.LEASE ? byLeaseTime : byLogTime;
     }

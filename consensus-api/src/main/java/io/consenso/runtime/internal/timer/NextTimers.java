@@ -47,6 +47,13 @@ final class NextTimers {
         return timers.isEmpty() ? null : timers.firstEntry().getValue();
     }
 
+    /** Returns the timer after this key if that needs no read. */
+    @Nullable
+    Timer knownAfter(TimerKey key) {
+        Map.Entry<TimerKey, Timer> next = timers.higherEntry(key);
+        return next == null ? null : next.getValue();
+    }
+
     private void read(TimerKey from) {
         byte[] end = new TimerKey(kind, Long.MAX_VALUE, Long.MAX_VALUE).encode();
         Iterator<Map.Entry<byte[], byte[]>> found =

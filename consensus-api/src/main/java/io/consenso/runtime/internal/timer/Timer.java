@@ -23,6 +23,11 @@ public record Timer(
         LEASE
     }
 
+    /** Returns the key under which a state on disk stores this timer. */
+    public byte[] rowKey() {
+        return TimerKey.of(this).encode();
+    }
+
     /** Returns what this timer counts against a limit. */
     long size() {
         return (long) Bytes.ofUtf8(name).length() + command.length() + TimerStore.OVERHEAD_BYTES;

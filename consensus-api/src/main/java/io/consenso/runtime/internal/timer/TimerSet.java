@@ -114,6 +114,11 @@ final class TimerSet implements TimerStore {
     }
 
     @Override
+    public @Nullable Timer nextInMemory(Timer timer) {
+        return ordered(timer.kind()).higher(timer);
+    }
+
+    @Override
     public long count() {
         return byName.size();
     }

@@ -33,6 +33,10 @@ interface TimerStore {
     @Nullable
     Timer first(Timer.Kind kind);
 
+    /** Returns the timer that fires after this one among those of its kind, unless finding it needs the disk. */
+    @Nullable
+    Timer nextInMemory(Timer timer);
+
     long count();
 
     /** Returns the timers of each kind in their order. The stream is valid until the next change. */

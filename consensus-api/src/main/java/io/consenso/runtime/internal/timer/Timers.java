@@ -203,6 +203,23 @@ public final class Timers {
         return null;
     }
 
+    /** Returns the timer of this kind that fires next. Call it between the calls of the state machine. */
+    public @Nullable Timer first(Kind kind) {
+        return set.first(kind);
+    }
+
+    /** Returns the timer that fires after this one among those of its kind, unless finding it needs the disk. */
+    public @Nullable Timer nextInMemory(Timer timer) {
+        return set.nextInMemory(timer);
+    }
+
+    /** Returns whether a timer is due at most so many milliseconds after the current entry, which has this log time. */
+    public boolean isDueWithin(Timer timer, long logMillis, long millis) {
+        return timer.kind() == Kind.LEASE
+                ? timer.due() <= LeaseClock.plus(leases.nanos(), TimeUnit.MILLISECONDS.toNanos(millis))
+                : timer.due() <= logMillis + millis;
+    }
+
     /** Returns the log time at which the first timer fires, or {@link Long#MAX_VALUE}. */
     long firstMillis() {
         Timer first = set.first(Kind.LOG_TIME);

@@ -126,12 +126,25 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     /**
+     * Names the rows that a command will probably read, so that they are read in parallel before it is applied; by default
+     * none. Override it if the state can outgrow its memory. It is only a hint, and changes no outcome even if it is wrong,
+     * slow or throws. The first exception is logged.
+     *
+     * <p>It is called only while commands wait for the disk, then also for those of timers. It runs on any thread, in parallel
+     * with commands and with itself, so it must not change the state machine. The command may never be applied, and {@code
+     * close()} of the replica does not wait for this method.
+     */
+    protected void prefetch(C command, TablePrefetcher rows) {}
+
+    /**
      * Returns the idempotency key of a command, with which a caller can repeat it safely; by default none. A command with a
      * known key is not applied. It gets the first outcome again, whether that was a reply or a rejection. Another command
      * with that key is rejected with the code {@code IDEMPOTENCY_KEY_REUSED}. Commands are equal if their bytes are.
      *
      * <p>A rejection with the code {@code TOO_EARLY} or {@code NO_INDEX} is not remembered. Commands without a session,
      * such as those of timers, have no key. A key has 1 to 1,024 bytes in UTF-8, and is unique within its group.
+     *
+     * <p>To {@linkplain #prefetch prefetch} the key, the replica may also ask earlier, between two other commands.
      *
      * @param version the version of the group. The keys are part of the state, so an existing application returns them
      *     only from a new version on
@@ -439,7 +452,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
                         this::database,
                         () -> state().batch(),
                         () -> takeView(lastIndex),
-                        () -> state().idempotencyKeys()));
+                        () -> state().idempotencyKeys(),
+                        () -> new TablePrefetcher.OfMachine<>(this, state())));
     }
 
     @Override

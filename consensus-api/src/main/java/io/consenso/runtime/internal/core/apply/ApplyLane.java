@@ -181,6 +181,9 @@ public final class ApplyLane implements StateRestore {
             onUnreadable.accept(e);
             return false;
         }
+        for (StatePart part : parts.ofCommands) {
+            part.beforeEntries(entries);
+        }
         for (int i = 0; i < entries.size(); i++) {
             if (closing || !apply(entries.get(i), entries.size() == 1)) {
                 return false;

@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ public interface StatePart {
     default boolean seesCommands() {
         return false;
     }
+
+    /** Sees a series of committed entries before the first of them is applied. Only for a part that sees commands. */
+    default void beforeEntries(List<Entry> entries) {}
 
     /** Returns false if the lane must stop before this entry. It tries again after a commit or {@link ApplyLane#proceed}. */
     default boolean mayApply(EntryCodec.Batch batch) throws MalformedFrameException {

@@ -43,6 +43,7 @@ public final class Application {
     private final RandomGenerator threads;
     private final RandomGenerator scans;
     private final boolean runsOutOfThreads;
+    private final boolean hasSlowReads;
     private final Map<String, Long> effects = new TreeMap<>();
     private boolean isCalm;
 
@@ -56,6 +57,7 @@ public final class Application {
         threads = simulation.random("memory");
         scans = simulation.random("scans");
         runsOutOfThreads = threads.nextInt(4) == 0;
+        hasSlowReads = simulation.random("reads").nextBoolean();
     }
 
     /** Ends the misbehavior. Blocked callbacks continue when their time is over. */
@@ -103,9 +105,10 @@ public final class Application {
         }
     }
 
-    /** Returns a host whose lanes sometimes fail to accept a task. */
+    /** Returns a host whose lanes sometimes fail to accept a task, and on which states on disk sometimes prefetch. */
     public Host host(Host host) {
-        return runsOutOfThreads ? new ScarceThreads(host, this::isOutOfThreads) : host;
+        Host scarce = runsOutOfThreads ? new ScarceThreads(host, this::isOutOfThreads) : host;
+        return hasSlowReads ? new SlowReads(scarce) : scarce;
     }
 
     private boolean isOutOfThreads() {

@@ -36,7 +36,7 @@ public final class IdempotencyKeys implements ExpiringKeys {
      * By key: its place, the fingerprint of the command, the kind of the outcome, and the bytes of that. The place is the
      * number that the key got in the {@link InsertionQueue}, or else the time of expiry with all bits inverted, which is negative.
      */
-    private static final String OUTCOMES = "$idempotency-keys";
+    public static final String OUTCOMES = "$idempotency-keys";
 
     public static final List<String> FAMILIES = List.of(OUTCOMES, InsertionQueue.FAMILY, ExpiryQueue.FAMILY);
 

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.internal.state.batch;
 
 import io.consenso.internal.disk.ExpiringKeys;
 import io.consenso.internal.disk.ReservedRows;
+import io.consenso.internal.disk.RowPrefetch;
 import io.consenso.storage.rocksdb.internal.state.database.ColumnFamilies;
 import io.consenso.storage.rocksdb.internal.state.database.StateDatabase;
 import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
@@ -23,22 +24,25 @@ public final class ReservedFamilies implements ReservedRows {
     private final Supplier<IndexedBatch> batch;
     private final Supplier<FrozenRows> views;
     private final Supplier<ExpiringKeys> keys;
+    private final Supplier<RowPrefetch> prefetch;
 
     /** Takes suppliers of what is open now. That of the database is called on any thread. */
     public ReservedFamilies(
             Supplier<Optional<StateDatabase>> database,
             Supplier<IndexedBatch> batch,
             Supplier<FrozenRows> views,
-            Supplier<ExpiringKeys> keys) {
+            Supplier<ExpiringKeys> keys,
+            Supplier<RowPrefetch> prefetch) {
         this.database = database;
         this.batch = batch;
         this.views = views;
         this.keys = keys;
+        this.prefetch = prefetch;
     }
 
     private static String nameOf(Family family) {
         return switch (family) {
-            case TIMERS -> "$timers";
+            case TIMERS -> ColumnFamilies.TIMERS;
             case TIMER_NAMES -> ColumnFamilies.TIMER_NAMES;
             case EVENTS -> "$events";
         };
@@ -105,6 +109,11 @@ public final class ReservedFamilies implements ReservedRows {
     @Override
     public ExpiringKeys idempotencyKeys() {
         return keys.get();
+    }
+
+    @Override
+    public RowPrefetch prefetch() {
+        return prefetch.get();
     }
 
     @Override

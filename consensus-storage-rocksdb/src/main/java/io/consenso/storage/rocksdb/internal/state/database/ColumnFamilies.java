@@ -29,6 +29,9 @@ public final class ColumnFamilies {
     /** The family with the progress of a migration. It counts as a shadow. */
     public static final String WORK = "@";
 
+    /** The family with the timers, in the order in which they fire. */
+    public static final String TIMERS = "$timers";
+
     /** The family that finds a timer by its name. */
     public static final String TIMER_NAMES = "$timer-names";
 

@@ -135,6 +135,13 @@ final class FamilyReader {
         return batch.end() == ScanBatch.End.OF_RANGE ? batch.rows() : null;
     }
 
+    /** Returns the first of the latest rows of a range, as far as one cheap read finds them. Any thread. */
+    List<Map.Entry<byte[], byte[]>> peek(KeyRange range, int rowsMax) throws RocksDBException {
+        return find(latest, TombstoneRanges.LATEST, range, rowsMax, true)
+                .batch()
+                .rows();
+    }
+
     /** Reads between the tombstone ranges, and ends at the first one that follows a row. */
     private Found find(ReadOptions from, long sequence, KeyRange range, int rowsMax, boolean limitsSkips)
             throws RocksDBException {

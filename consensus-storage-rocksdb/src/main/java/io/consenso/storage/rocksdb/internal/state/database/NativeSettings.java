@@ -93,6 +93,11 @@ final class NativeSettings implements AutoCloseable {
         return directory;
     }
 
+    /** Returns the size of the cache, which other states may share. */
+    long memoryBytes() {
+        return memory.bytes();
+    }
+
     PlainTables plainTables() {
         return plainTables;
     }

@@ -22,7 +22,8 @@ record ScanBatch(List<Map.Entry<byte[], byte[]>> rows, End end) {
 
     static final ScanBatch NONE = new ScanBatch(List.of(), End.OF_RANGE);
 
-    private static final int CACHED_ROWS_MAX = 128;
+    /** A batch with more rows does not fill the cache. */
+    static final int CACHED_ROWS_MAX = 128;
 
     /** The skip limit: stepping over more consecutive deleted or overwritten rows costs more than a new seek. */
     private static final int SKIPS_MAX = 100;

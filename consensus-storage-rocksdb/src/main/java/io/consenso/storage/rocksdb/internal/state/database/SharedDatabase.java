@@ -32,8 +32,9 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 
 /**
- * A database as the budget of its node and the metrics see it. They call it on the threads of other state machines, so it
- * passes no error on to them and never blocks them for long. The owner finds a lasting error at its next write.
+ * A database as the budget of its node, the metrics and the {@link CacheWarmer} see it. They call it on threads that also serve
+ * other state machines, so it passes no error on to them and never blocks them for long. The owner finds a lasting error at its
+ * next write.
  */
 final class SharedDatabase implements MetricSource {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);
@@ -57,7 +58,7 @@ final class SharedDatabase implements MetricSource {
     private volatile int fileCount;
     private volatile int fileLimit;
 
-    private interface Call<T> {
+    interface Call<T> {
         T run() throws RocksDBException;
     }
 
@@ -194,13 +195,14 @@ final class SharedDatabase implements MetricSource {
                 DatabaseMetrics.CLOSED.read(metric));
     }
 
-    private <T> T call(Call<T> call, T otherwise) {
+    /** Runs a call while no native object can be closed. Returns {@code otherwise} if it fails or the database is closed. */
+    <T> T call(Call<T> call, T otherwise) {
         lifecycle.readLock().lock();
         try {
             return hasLeft ? otherwise : call.run();
         } catch (RocksDBException | IllegalArgumentException e) {
             // The second one reports a status that RocksDB's Java API does not know, such as that of a dropped family.
-            LOG.debug("a call of the budget or the metrics failed in {}", directory, e);
+            LOG.debug("a call of the budget, the metrics or a prefetch failed in {}", directory, e);
             return otherwise;
         } finally {
             lifecycle.readLock().unlock();

@@ -77,6 +77,8 @@ public final class StateDatabase {
     private final StoredRanges ranges;
     private final FileRewrite rewrite;
     private final DatabaseSpace space;
+    private final DiskWaits waits;
+    private final CacheWarmer warmer;
     private volatile @Nullable IOException failure;
     private boolean isClosed;
     private long uncheckedBytes;
@@ -119,6 +121,8 @@ public final class StateDatabase {
         }
         ranges = new StoredRanges(db, families, latest, writes, snapshots.values());
         rewrite = new FileRewrite(db, options, families, snapshots.values(), lifecycle.readLock());
+        waits = new DiskWaits(db);
+        warmer = new CacheWarmer(db, options, families, ranges, latest);
         space = new DatabaseSpace(db, families, options);
         space.attach();
     }
@@ -145,6 +149,15 @@ public final class StateDatabase {
 
     public FileRewrite rewrite() {
         return rewrite;
+    }
+
+    public CacheWarmer warmer() {
+        return warmer;
+    }
+
+    /** Returns for how long the reads of the latest rows, which are those of commands, have waited for the disk. */
+    public long waitNanos() {
+        return waits.nanos();
     }
 
     /** Forgets the tombstone ranges, also those of the last capture, because their bounds can be deleted keys. */
@@ -210,8 +223,12 @@ public final class StateDatabase {
     public byte @Nullable [] get(@Nullable ReadOptions snapshot, String family, byte[] key) {
         return call(() -> {
                     ColumnFamilyHandle handle = families.find(snapshot, family);
-                    return Optional.ofNullable(
-                            handle == null ? null : db.get(handle, snapshot == null ? latest : snapshot, key));
+                    if (handle == null) {
+                        return Optional.<byte[]>empty();
+                    }
+                    return snapshot == null
+                            ? waits.measure(() -> Optional.ofNullable(db.get(handle, latest, key)))
+                            : Optional.ofNullable(db.get(handle, snapshot, key));
                 })
                 .orElse(null);
     }
@@ -236,7 +253,7 @@ public final class StateDatabase {
             }
             FamilyReader reader = ranges.readerOf(handle);
             return snapshot == null
-                    ? reader.read(latest, TombstoneRanges.LATEST, range, rowsMax, target)
+                    ? waits.measure(() -> reader.read(latest, TombstoneRanges.LATEST, range, rowsMax, target))
                     : reader.read(snapshot, Objects.requireNonNull(snapshots.get(snapshot)), range, rowsMax, target);
         });
     }

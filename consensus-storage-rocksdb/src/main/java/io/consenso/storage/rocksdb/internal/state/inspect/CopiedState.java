@@ -49,7 +49,13 @@ public final class CopiedState implements FrozenRows, AutoCloseable {
 
     public ReservedRows reservedRows() {
         return new ReservedFamilies(
-                () -> Optional.of(database), () -> batch, () -> this, () -> new IdempotencyKeys(database, batch));
+                () -> Optional.of(database),
+                () -> batch,
+                () -> this,
+                () -> new IdempotencyKeys(database, batch),
+                () -> {
+                    throw new IllegalStateException("a copy applies no commands");
+                });
     }
 
     @Override

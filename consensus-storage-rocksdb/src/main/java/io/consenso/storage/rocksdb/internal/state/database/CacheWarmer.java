@@ -1,0 +1,79 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.state.database;
+
+import io.consenso.storage.rocksdb.internal.state.rows.KeyRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Reads the latest rows of a {@link StateDatabase} on any thread, to bring their blocks into the cache. The results lack the
+ * writes that still wait in the heap, so they may serve only to choose further reads.
+ *
+ * <p>A read finds nothing if the database is closed, the family is gone or RocksDB fails. A command that needs a damaged block
+ * meets the error itself.
+ */
+public final class CacheWarmer {
+    /** The cache holds a block of 4 KiB for each read. So the reads that are ahead take at most an eighth of the memory. */
+    private static final long MEMORY_BYTES_PER_READ = 32 << 10;
+
+    private final RocksDB db;
+    private final NativeSettings options;
+    private final ColumnFamilies families;
+    private final StoredRanges ranges;
+    private final ReadOptions latest;
+    private final DiskWaits waits;
+
+    private interface FamilyRead<T> {
+        T run(ColumnFamilyHandle family) throws RocksDBException;
+    }
+
+    CacheWarmer(RocksDB db, NativeSettings options, ColumnFamilies families, StoredRanges ranges, ReadOptions latest) {
+        this.db = db;
+        this.options = options;
+        this.families = families;
+        this.ranges = ranges;
+        this.latest = latest;
+        waits = new DiskWaits(db);
+    }
+
+    public byte @Nullable [] get(String family, byte[] key) {
+        return read(family, handle -> Optional.ofNullable(db.get(handle, latest, key)), Optional.<byte[]>empty())
+                .orElse(null);
+    }
+
+    /** Returns the first rows of a range; at most 128, and fewer if they are large or lie behind many deleted ones. */
+    public List<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range, int rowsMax) {
+        int rows = Math.min(rowsMax, ScanBatch.CACHED_ROWS_MAX);
+        return rows > 0 && options.plainTables().canScan(family, range)
+                ? read(family, handle -> ranges.readerOf(handle).peek(range, rows), List.of())
+                : List.of();
+    }
+
+    /** Finds the handle within the call, because a migration closes the handles of the tables that it has replaced. */
+    private <T> T read(String family, FamilyRead<T> read, T otherwise) {
+        return families.shared()
+                .call(
+                        () -> {
+                            ColumnFamilyHandle handle = families.find(null, family);
+                            return handle == null ? otherwise : waits.measure(() -> read.run(handle));
+                        },
+                        otherwise);
+    }
+
+    /** Returns for how long these reads have waited for the disk, all added up. */
+    public long waitNanos() {
+        return waits.nanos();
+    }
+
+    /** Returns how many reads fit into the cache without pushing much else out. */
+    public int readsMax() {
+        return (int) Math.min(Integer.MAX_VALUE, options.memoryBytes() / MEMORY_BYTES_PER_READ);
+    }
+}
