@@ -13,6 +13,7 @@ import io.consenso.examples.ledger.Ledger.Booking;
 import io.consenso.examples.ledger.Ledger.Lookup;
 import io.consenso.examples.ledger.Ledger.Request;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
+import io.consenso.storage.rocksdb.state.TablePrefetcher;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import java.util.Optional;
@@ -58,6 +59,11 @@ public final class KeyedLedger extends RocksStateMachine<KeyedLedger.Change, Loo
             throw new Rejected("TOO_EARLY", "a key needs version " + VERSION);
         }
         return rules.run(change instanceof Keyed keyed ? keyed.request() : (Request) change, tables, context);
+    }
+
+    @Override
+    protected void prefetch(Change change, TablePrefetcher rows) {
+        rules.prefetch(change instanceof Keyed keyed ? keyed.request() : (Request) change, rows);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.consenso.*;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.jackson2.Jackson2Codec;
 import io.consenso.storage.rocksdb.state.*;
+import io.consenso.storage.rocksdb.state.TablePrefetcher;
 import java.util.*;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -25,6 +26,11 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
 
     sealed interface Change extends TypedRequest<Change, Job> {}
 
+    /** A change that names its job. */
+    interface OfJob {
+        long id();
+    }
+
     record Enqueue(String key, String queue, String payload, int attempts, Optional<String> owner) implements Change {}
 
     record Claim(String queue, String worker, long leaseMillis) implements Change {}
@@ -32,14 +38,14 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
     /** A claim that is safe to repeat. */
     record Lease(String key, Claim claim) implements Change {}
 
-    record Finish(long id, int attempt, boolean isDone, String outcome, long keepMillis) implements Change {}
+    record Finish(long id, int attempt, boolean isDone, String outcome, long keepMillis) implements Change, OfJob {}
 
-    record Revive(long id) implements Change {}
+    record Revive(long id) implements Change, OfJob {}
 
-    record Cancel(long id) implements Change {}
+    record Cancel(long id) implements Change, OfJob {}
 
     /** The timer of a job. It ends a lease or a back-off, or removes a job that is done. */
-    record Due(long id) implements Change {}
+    record Due(long id) implements Change, OfJob {}
 
     sealed interface Query {}
 
@@ -112,6 +118,17 @@ class JobQueue extends RocksStateMachine<JobQueue.Change, JobQueue.Query, JobQue
         if (change instanceof Due due) return step.due(find(tables, due.id));
         if (change instanceof Revive revive) return step.move(find(tables, revive.id), READY, "", DEAD);
         return step.move(find(tables, ((Cancel) change).id), DEAD, "cancelled", READY, RUNNING, WAITING);
+    }
+
+    @Override
+    protected void prefetch(Change change, TablePrefetcher rows) {
+        if (change instanceof Enqueue order) rows.get(BY_KEY, order.key);
+        if (change instanceof Claim claim) rows.get(CLAIMABLE, claim.queue, job -> rows.timer("job/" + job.id));
+        if (change instanceof Lease lease) prefetch(lease.claim, rows);
+        if (change instanceof OfJob named) {
+            rows.get(JOBS, named.id());
+            rows.timer("job/" + named.id());
+        }
     }
 
     private static Job find(TableReader tables, long id) {
